@@ -238,26 +238,26 @@ export interface NetworkReports {
   verifications(networkId: string, signal: AbortSignal): Promise<VerificationsResponse>;
 }
 
-/** The settings of a Docker Engine that a takeover gives to this daemon. */
-export interface DockerSettings {
+/** The options of a Docker Engine that a takeover gives to this daemon. */
+export interface DockerOptions {
   /** As the content of a daemon.json. */
   readonly settings: Readonly<Record<string, unknown>>;
   /** The Engine's config file, which must not be changed; empty if it is unknown. */
   readonly dockerFile: string;
 }
 
-/** A setting that was not taken over, or only in part. */
-export interface LeftSetting {
+/** An option that was not taken over, or only in part. */
+export interface LeftOption {
   readonly key: string;
   readonly reason: string;
 }
 
-export interface AdoptedSettings {
+export interface AdoptedOptions {
   /** The daemon's config file. */
   readonly path: string;
   /** The keys that this request has written. */
   readonly added: readonly string[];
-  readonly left: readonly LeftSetting[];
+  readonly left: readonly LeftOption[];
   /** If false, the daemon restarts: repeat the request until it is true. */
   readonly isInEffect: boolean;
 }
@@ -271,7 +271,7 @@ export interface Backend {
   /** Only with `--nats-url`. */
   readonly archive?: Archive | undefined;
   machine(): EngineInfo;
-  readonly adoptSettings?: (request: DockerSettings) => Promise<AdoptedSettings>;
+  readonly adoptOptions?: (request: DockerOptions) => Promise<AdoptedOptions>;
   readonly conditions?: Pick<NodeConditions, 'all' | 'watch' | 'set'>;
   readonly disk?: NodeDisk;
   volumes(): Promise<readonly VolumeInfo[]>;

@@ -74,7 +74,7 @@ export interface DaemonDeps
   readonly onBroken: (error: unknown) => void;
   /** File descriptors of listening sockets that systemd keeps open across restarts. */
   readonly sockets: readonly number[];
-  readonly adoptSettings: NonNullable<Backend['adoptSettings']>;
+  readonly adoptOptions: NonNullable<Backend['adoptOptions']>;
 }
 
 /** What the daemon gives to all of its parts. */
@@ -144,7 +144,7 @@ export class Daemon {
    * Serves the API before it resumes the membership, so that a node with problems can report them.
    */
   async start(): Promise<void> {
-    const { clock, random, log, conditions, disk, diskWatch, adoptSettings } = this.#deps;
+    const { clock, random, log, conditions, disk, diskWatch, adoptOptions } = this.#deps;
     const { dataRoot, execRoot, cgroupParent, registries, containerd } = this.#flags;
     const paths = pathsOf(dataRoot, execRoot);
     const groupId = await socketGroupId(this.#flags.group);
@@ -199,7 +199,7 @@ export class Daemon {
       this.#withWarnings(facts, machine, swarm),
     );
     this.#archive = await openArchive(this.#flags.nats, swarm, parts);
-    const takeover = { adoptSettings, takeoverSteps: this.#takeover };
+    const takeover = { adoptOptions, takeoverSteps: this.#takeover };
     this.#api = new ApiServer(
       {
         ...sockets,

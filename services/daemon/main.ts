@@ -15,7 +15,7 @@ import { raiseOwnPriority } from '#lib/process/priority';
 import { systemRandom } from '#lib/random';
 import { readVersion } from '#lib/version';
 import { removeDaemonRecord, resolverFiles } from '#machine/network/resolver/process/files';
-import { loadSettings, type Settings } from '#services/settings/load';
+import { type LoadedOptions, loadOptions } from '#services/settings/load';
 import { parseCommandLine, type Values } from '#services/settings/options';
 import { usage } from '#services/settings/usage';
 import { Daemon, type DaemonDeps } from './daemon.ts';
@@ -37,17 +37,17 @@ const exitUsage = 2;
 const stopDeadlineMs = 20_000;
 
 /** For `--validate`: problems have ended the program before. */
-function printValid({ path, notes }: Settings): void {
+function printValid({ path, notes }: LoadedOptions): void {
   for (const note of notes) process.stderr.write(`${note}\n`);
   process.stdout.write(`configuration OK${path === undefined ? '' : `: ${path}`}\n`);
 }
 
 /** Serves one request of a takeover at a time, because each reads and writes the config file. */
-function settingsAdopter(
+function optionAdopter(
   commandLine: Values,
   values: Values,
   restart: () => void,
-): DaemonDeps['adoptSettings'] {
+): DaemonDeps['adoptOptions'] {
   const turns = new Limiter(1);
   return (request) =>
     turns.run(async () => {
@@ -59,7 +59,10 @@ function settingsAdopter(
     });
 }
 
-async function run(commandLine: Values, { flags, path, values, notes }: Settings): Promise<void> {
+async function run(
+  commandLine: Values,
+  { flags, path, values, notes }: LoadedOptions,
+): Promise<void> {
   const log = stderrLogger(flags.logLevel);
   if (path !== undefined) log.info('read the config file', { path });
   for (const note of notes) log.info(note);
@@ -100,10 +103,10 @@ async function run(commandLine: Values, { flags, path, values, notes }: Settings
       .then(() => afterStop())
       .catch(fail('stopping failed'));
   };
-  const adoptSettings = settingsAdopter(commandLine, values, () => {
+  const adoptOptions = optionAdopter(commandLine, values, () => {
     if (!stopping) stop('restart with new settings', prepareRestart(sockets));
   });
-  const deps = { ...system, log, onBroken, sockets, adoptSettings, environment: process.env };
+  const deps = { ...system, log, onBroken, sockets, adoptOptions, environment: process.env };
   const daemon = new Daemon(flags, deps);
   process.on('SIGTERM', () => stop('SIGTERM', exit));
   process.on('SIGINT', () => stop('SIGINT', exit));
@@ -121,8 +124,8 @@ async function main(): Promise<void> {
   const given = parseCommandLine(process.argv.slice(2));
   if (given.help) process.stdout.write(usage);
   else if (given.version) process.stdout.write(`shoald version ${readVersion()}\n`);
-  else if (given.validate) printValid(await loadSettings(given, process.env));
-  else await run(given, await loadSettings(given, process.env));
+  else if (given.validate) printValid(await loadOptions(given, process.env));
+  else await run(given, await loadOptions(given, process.env));
   process.exitCode = 0;
 }
 

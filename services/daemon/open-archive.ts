@@ -5,7 +5,7 @@ import { watchUsage } from '#machine/containers/stats/watch-usage';
 import type { Runtime } from '#machine/runtime/types';
 import { type ArchiveDeps, NatsArchive } from '../nats/archive.ts';
 import type { NodeState } from '../nats/senders.ts';
-import type { NatsSettings } from '../nats/settings.ts';
+import type { NatsOptions } from '../nats/settings.ts';
 import type { SwarmBackend } from '../node/swarm-backend.ts';
 
 interface ArchiveParts extends Pick<ArchiveDeps, 'clock' | 'random' | 'log'> {
@@ -23,7 +23,7 @@ function stateOf({ node }: SwarmBackend): NodeState | undefined {
 
 /** Throws `invalid_argument` if a file of the settings cannot be used. Does not contact NATS. */
 export async function openArchive(
-  settings: NatsSettings | undefined,
+  settings: NatsOptions | undefined,
   swarm: SwarmBackend,
   { clock, random, log, runtime }: ArchiveParts,
 ): Promise<NatsArchive | undefined> {

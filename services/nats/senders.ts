@@ -11,7 +11,7 @@ import type { Member } from './link.ts';
 import { LogSenders, type LogSendersDeps } from './logs/log-senders.ts';
 import { Outbox } from './outbox.ts';
 import { Sampler, type SamplerDeps } from './sampler.ts';
-import { ageMsMaxOf, type NatsSettings } from './settings.ts';
+import { ageMsMaxOf, type NatsOptions } from './settings.ts';
 
 export interface NodeState extends Member {
   /** The events of the cluster while this node leads; else undefined. */
@@ -20,7 +20,7 @@ export interface NodeState extends Member {
 }
 
 export interface SendersOptions {
-  readonly settings: NatsSettings;
+  readonly settings: NatsOptions;
   readonly hostname: string;
 }
 

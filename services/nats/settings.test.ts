@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { changedLimits, limitsOf } from './client/stream-config.ts';
-import { natsSettingsOf } from './settings.ts';
+import { natsOptionsOf } from './settings.ts';
 import { settingsOf } from './testing/fixtures.ts';
 
 test('nats options: none → no archive', () => {
   assert.equal(
-    natsSettingsOf(() => ''),
+    natsOptionsOf(() => ''),
     undefined,
   );
 });

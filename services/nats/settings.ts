@@ -56,7 +56,7 @@ export interface NatsServer {
 
 type PerStream = Partial<Record<StreamKind, number>>;
 
-export interface NatsSettings {
+export interface NatsOptions {
   readonly servers: readonly NatsServer[];
   /** Paths; empty if not given. */
   readonly files: Readonly<Record<'creds' | 'ca' | 'cert' | 'key', string>>;
@@ -76,11 +76,11 @@ const dayMs = 86_400_000;
 const mebibyte = 1024 * 1024;
 
 /** Zero means no limit. */
-export function ageMsMaxOf({ ageMsMax }: NatsSettings, kind: StreamKind): number {
+export function ageMsMaxOf({ ageMsMax }: NatsOptions, kind: StreamKind): number {
   return ageMsMax[kind] ?? (kind === 'audit' ? 90 : 7) * dayMs;
 }
 
-export function bytesMaxOf({ bytesMax }: NatsSettings, kind: StreamKind): number {
+export function bytesMaxOf({ bytesMax }: NatsOptions, kind: StreamKind): number {
   return bytesMax[kind] ?? (kind === 'logs' ? 1024 : 256) * mebibyte;
 }
 
@@ -160,7 +160,7 @@ function invalid(name: OptionName, problem: string): ShoalError {
 }
 
 /** `given` returns an option's value, or ''. The result is undefined without `--nats-url`. */
-export function natsSettingsOf(given: (name: OptionName) => string): NatsSettings | undefined {
+export function natsOptionsOf(given: (name: OptionName) => string): NatsOptions | undefined {
   const parsed = <T>(name: OptionName, parse: (text: string) => T): T => {
     try {
       return parse(given(name));

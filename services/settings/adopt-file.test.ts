@@ -7,7 +7,7 @@ import { systemDisk } from '#lib/disk/system-disk';
 import type { Fields } from '#lib/objects';
 import { adoptIntoFile } from './adopt-file.ts';
 import type { Environment } from './flags.ts';
-import { loadSettings } from './load.ts';
+import { loadOptions } from './load.ts';
 import type { Values } from './options.ts';
 
 async function machine(
@@ -22,7 +22,7 @@ async function machine(
   return {
     paths,
     restart: async () => {
-      ({ values } = await loadSettings(commandLine, variables, paths));
+      ({ values } = await loadOptions(commandLine, variables, paths));
     },
     adopt: (settings: Fields) => {
       const running = { commandLine, environment: variables, values };

@@ -1,4 +1,4 @@
-/** Adds the settings of a Docker Engine to the config file of the running daemon. */
+/** Adds the options of a Docker Engine to the config file of the running daemon. */
 import { realpath, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -6,15 +6,15 @@ import type { Disk } from '#lib/disk/disk';
 import { writeDurable } from '#lib/disk/durable';
 import { ShoalError, unlessMissing } from '#lib/errors';
 import { definedFields } from '#lib/objects';
-import type { AdoptedSettings, DockerSettings } from '#services/api/backend';
+import type { AdoptedOptions, DockerOptions } from '#services/api/backend';
 import { adopt, adoptableOptions } from './adoption.ts';
 import { readConfigFile } from './config-file.ts';
 import { configOf, keyOf, parseObject, withOptions } from './daemon-json.ts';
 import type { Environment } from './flags.ts';
-import { type ConfigPaths, loadSettings, problemsOf, usualPaths } from './load.ts';
+import { type ConfigPaths, loadOptions, problemsOf, usualPaths } from './load.ts';
 import { isOptionName, type Values } from './options.ts';
 
-export interface RunningSettings {
+export interface RunningOptions {
   readonly commandLine: Values;
   readonly environment: Environment;
   /** The options with which the daemon has started. */
@@ -34,7 +34,7 @@ export function proxiesOf(environment: Environment): Values {
   });
 }
 
-function wantedOf({ settings }: DockerSettings): Values {
+function wantedOf({ settings }: DockerOptions): Values {
   const { values, problems, ignored } = configOf(settings, '');
   const others = Object.keys(values).filter((name) => !adoptableOptions.some((o) => o === name));
   const refusals = [...others, ...Object.keys(ignored)].map((key) => `"${key}" is not taken over`);
@@ -50,13 +50,13 @@ async function targetOf(path: string): Promise<string> {
 
 /** Throws `invalid_argument`, and changes nothing, if the daemon could not start with its file. */
 export async function adoptIntoFile(
-  request: DockerSettings,
-  { commandLine, environment, values }: RunningSettings,
+  request: DockerOptions,
+  { commandLine, environment, values }: RunningOptions,
   disk: Disk,
   paths: ConfigPaths = usualPaths,
-): Promise<AdoptedSettings> {
+): Promise<AdoptedOptions> {
   const wanted = wantedOf(request);
-  const current = await loadSettings(commandLine, environment, paths);
+  const current = await loadOptions(commandLine, environment, paths);
   const path = await targetOf(current.path ?? paths.own);
   const json = parseObject(current.path === undefined ? '' : await readConfigFile(path), path);
   const file = configOf(json, path).values;

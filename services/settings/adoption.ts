@@ -1,8 +1,8 @@
-/** Decides which settings of a Docker Engine are added to those of shoald. Pure. */
+/** Decides which options of a Docker Engine are added to those of shoald. Pure. */
 import { isDeepStrictEqual } from 'node:util';
 import { definedFields } from '#lib/objects';
 import { builtInDefaults } from '#machine/containers/defaults';
-import type { LeftSetting } from '#services/api/backend';
+import type { LeftOption } from '#services/api/backend';
 import { keyOf, type Value } from './daemon-json.ts';
 import type { OptionName, Values } from './options.ts';
 
@@ -23,7 +23,7 @@ export const adoptableOptions: readonly OptionName[] = [...logOptions, ...single
 
 const firstWord = (item: string): string => item.split('=', 1).join();
 
-/** Lists that add up, and what makes two of their items the same setting. */
+/** Lists that add up, and what makes two of their items the same option. */
 const identities: Readonly<Partial<Record<OptionName, (item: string) => string>>> = {
   label: firstWord,
   'log-opt': firstWord,
@@ -34,7 +34,7 @@ const identities: Readonly<Partial<Record<OptionName, (item: string) => string>>
   'registry-mirror': (item) => item,
 };
 
-export interface OwnSettings {
+export interface OwnOptions {
   readonly file: Values;
   /** Set on the command line or in the environment, so the file must not have them. */
   readonly fixed: Values;
@@ -45,7 +45,7 @@ export interface OwnSettings {
 export interface Adoption {
   /** The options to write to the file. */
   readonly changes: Values;
-  readonly left: readonly LeftSetting[];
+  readonly left: readonly LeftOption[];
 }
 
 const itemsOf = (value: Value | undefined): readonly string[] =>
@@ -68,7 +68,7 @@ function combine(
   return { value, hasConflict: itemsOf(wanted).some((item) => !value.includes(item)) };
 }
 
-function adoptOption(name: OptionName, wanted: Value | undefined, own: OwnSettings): Adoption {
+function adoptOption(name: OptionName, wanted: Value | undefined, own: OwnOptions): Adoption {
   if (wanted === undefined) return { changes: {}, left: [] };
   const key = keyOf(name);
   const current = own.fixed[name] ?? own.file[name];
@@ -83,7 +83,7 @@ function adoptOption(name: OptionName, wanted: Value | undefined, own: OwnSettin
 }
 
 /** A driver and its options are only valid together. */
-function adoptLog(wanted: Values, own: OwnSettings): Adoption {
+function adoptLog(wanted: Values, own: OwnOptions): Adoption {
   const usual = builtInDefaults.log.name;
   const driver = wanted['log-driver'] ?? usual;
   const current = { ...own.file, ...own.fixed };
@@ -98,9 +98,9 @@ function adoptLog(wanted: Values, own: OwnSettings): Adoption {
 }
 
 /** Keeps all that the operator has set, and leaves out what would keep the daemon from starting. */
-export function adopt(wanted: Values, own: OwnSettings): Adoption {
+export function adopt(wanted: Values, own: OwnOptions): Adoption {
   const changes: Values = {};
-  const left: LeftSetting[] = [];
+  const left: LeftOption[] = [];
   const isValid = (name: OptionName, values: Values): boolean => {
     const [reason] = own.problemsOf(values);
     if (reason !== undefined) left.push({ key: keyOf(name), reason });

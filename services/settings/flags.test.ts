@@ -10,7 +10,7 @@ import { usage } from './usage.ts';
 
 const flags = (...args: string[]) => flagsFrom({ args });
 
-/** The settings of one of Shoal's systemd units. */
+/** The options of one of Shoal's systemd units. */
 async function readUnit(name: string): Promise<ReadonlyMap<string, string>> {
   const path = join(import.meta.dirname, '../../infra/systemd', name);
   const text = (await readFile(path, 'utf8')).replaceAll('\\\n', ' ');

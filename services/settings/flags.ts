@@ -1,4 +1,4 @@
-/** The settings of shoald, made from the values of its options. Pure. */
+/** The options of shoald, checked and converted. Pure. */
 
 import type { LogLevel } from '#lib/log';
 import { parseDuration } from '#lib/text/duration';
@@ -10,7 +10,7 @@ import { cgroupPathOf } from '#machine/runtime/access';
 import { restartMsMax } from '#proto/model/limits';
 import type { NetworkOptions } from '#services/api/access/tls/options';
 import { parseMetricsAddress } from '#services/metrics/address';
-import { type NatsSettings, natsSettingsOf } from '#services/nats/settings';
+import { type NatsOptions, natsOptionsOf } from '#services/nats/settings';
 import type { HostPort } from '#services/node/address';
 import { parseHelperRule } from './credential-helpers.ts';
 import { isTcpHost, networkOptionsOf } from './network-flags.ts';
@@ -57,7 +57,7 @@ export interface Flags {
   readonly registries: RegistrySettings;
   readonly defaults: NodeDefaults;
   /** Undefined without `--nats-url`. */
-  readonly nats: NatsSettings | undefined;
+  readonly nats: NatsOptions | undefined;
 }
 
 /** Environment variables of the process. */
@@ -92,7 +92,7 @@ export function flagsOf(read: OptionReader, { environment, readFile }: FlagsDeps
     defaultAdvertiseAddr: read.text('swarm-default-advertise-addr'),
     metricsAddr: read.check(undefined, () => parseMetricsAddress(read.text('metrics-addr'))),
     cgroupParent: read.parse('cgroup-parent', cgroupParentOf) ?? '/shoal',
-    nats: read.check(undefined, () => natsSettingsOf((name) => read.text(name))),
+    nats: read.check(undefined, () => natsOptionsOf((name) => read.text(name))),
     registries: registriesOf(read, environment),
     defaults: readNodeDefaults(read, readFile),
   };

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { checkPaths } from './docker-paths.ts';
-import { loadSettings } from './load.ts';
+import { loadOptions } from './load.ts';
 import { OptionReader } from './option-reader.ts';
 import type { Values } from './options.ts';
 
@@ -12,7 +12,7 @@ async function machine(context: TestContext) {
   const folder = await mkdtemp(join(tmpdir(), 'shoal-settings-'));
   context.after(() => rm(folder, { recursive: true }));
   const paths = { own: join(folder, 'own.json'), docker: join(folder, 'docker.json') };
-  return { folder, paths, load: (given: Values = {}) => loadSettings(given, {}, paths) };
+  return { folder, paths, load: (given: Values = {}) => loadOptions(given, {}, paths) };
 }
 
 test('settings: Docker’s file → only mentioned, unless it is named; Shoal’s own → read', async (context) => {

@@ -1,4 +1,4 @@
-/** Reads the settings of shoald from its command line and its config file. Changes nothing. */
+/** Reads the options of shoald from its command line and its config file. Changes nothing. */
 import { existsSync, readFileSync } from 'node:fs';
 import { decodeText } from '#lib/text/text-file';
 import { readConfigFile } from './config-file.ts';
@@ -11,7 +11,7 @@ import type { Values } from './options.ts';
 export interface ConfigPaths {
   /** Read if it exists and `--config-file` names no other. */
   readonly own: string;
-  /** Read only on request: a Docker Engine on the same machine may depend on its settings. */
+  /** Read only on request: a Docker Engine on the same machine may depend on its options. */
   readonly docker: string;
 }
 
@@ -20,13 +20,13 @@ export const usualPaths: ConfigPaths = {
   docker: '/etc/docker/daemon.json',
 };
 
-export interface Settings {
+export interface LoadedOptions {
   readonly flags: Flags;
   /** The config file that was read; undefined for none. */
   readonly path: string | undefined;
   /** The options of the command line and of the file. */
   readonly values: Values;
-  /** What the operator should know: one sentence for each setting that has no effect. */
+  /** What the operator should know: one sentence for each option that has no effect. */
   readonly notes: readonly string[];
 }
 
@@ -43,11 +43,11 @@ export function problemsOf(values: Values): readonly string[] {
 }
 
 /** Throws `invalid_argument` with all problems of the options. */
-export async function loadSettings(
+export async function loadOptions(
   commandLine: Values,
   environment: Environment,
   paths = usualPaths,
-): Promise<Settings> {
+): Promise<LoadedOptions> {
   const named = commandLine['config-file'];
   const path = typeof named === 'string' ? named : [paths.own].find(existsSync);
   const file = path === undefined ? undefined : parseConfigFile(await readConfigFile(path), path);

@@ -22,7 +22,7 @@ import { mtuOption } from '#proto/model/network';
 import { validateMtu } from '#proto/model/validate/mtu';
 import { type OptionReader, unusable } from './option-reader.ts';
 
-/** The settings of DNS are read with those of containers. */
+/** The options of DNS are read with those of containers. */
 type AddressDefaults = Omit<NetworkDefaults, 'dns' | 'hostGatewayIps'>;
 
 /** A subnet needs four addresses: its own, the node's, one for a container, and the broadcast. */

@@ -45,7 +45,7 @@ import { distributionRoutes } from './node/distribution.ts';
 import { loginRoutes } from './node/login.ts';
 import { systemRoutes } from './node/system.ts';
 import { takeoverContainerRoutes } from './node/takeover-containers.ts';
-import { takeoverSettingsRoutes } from './node/takeover-settings.ts';
+import { takeoverOptionRoutes } from './node/takeover-settings.ts';
 import { takeoverStepRoutes } from './node/takeover-steps.ts';
 import { volumeArchiveRoutes } from './node/volume-archive.ts';
 import { volumeRoutes } from './node/volumes.ts';
@@ -116,6 +116,6 @@ export const routeTable: Routes = withAudit([
   ...networkRoutes,
   ...diskUsageRoutes,
   ...loginRoutes,
-  ...takeoverSettingsRoutes,
+  ...takeoverOptionRoutes,
   ...takeoverContainerRoutes,
 ]);

@@ -7,7 +7,7 @@ import { metPlainText } from '#lib/tls/plain-text';
 import type { Broker } from '../broker.ts';
 import { pingPeriodMs, requestTimeoutMs } from '../limits.ts';
 import type { Member } from '../link.ts';
-import type { NatsServer, NatsSettings } from '../settings.ts';
+import type { NatsOptions, NatsServer } from '../settings.ts';
 import { credentialsOf } from './credentials.ts';
 import { JetStreamBroker, reasonOf } from './jetstream.ts';
 
@@ -57,7 +57,7 @@ async function openInEitherOrder(
 
 async function connectTo(
   server: Candidate,
-  settings: NatsSettings,
+  settings: NatsOptions,
   { clusterId, nodeId }: Member,
   clock: Clock,
 ): Promise<Broker> {
@@ -77,7 +77,7 @@ async function connectTo(
  * server comes last: a server that has lost its cluster still accepts connections.
  */
 export function connector(
-  settings: NatsSettings,
+  settings: NatsOptions,
   clock: Clock,
 ): (member: Member) => Promise<Broker> {
   let servers: Candidate[] = settings.servers.map((server) => ({ ...server, greetsFirst: false }));
@@ -96,7 +96,7 @@ export function connector(
   };
 }
 
-/** Throws `invalid_argument` if a file of the settings cannot be used. */
-export async function checkFiles({ servers, files }: NatsSettings): Promise<void> {
+/** Throws `invalid_argument` if a file of the options cannot be used. */
+export async function checkFiles({ servers, files }: NatsOptions): Promise<void> {
   for (const server of servers) await credentialsOf(server, files);
 }

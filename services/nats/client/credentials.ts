@@ -9,7 +9,7 @@ import {
 } from '@nats-io/transport-node';
 import { explain, ShoalError } from '#lib/errors';
 import { decodeLoosely } from '#lib/text/text-file';
-import type { NatsServer, NatsSettings } from '../settings.ts';
+import type { NatsOptions, NatsServer } from '../settings.ts';
 
 type Login = Pick<ConnectionOptions, 'authenticator' | 'user' | 'pass' | 'token'>;
 
@@ -50,7 +50,7 @@ function requirePem(text: string): string {
   throw new Error('is not in PEM format');
 }
 
-async function readPems({ ca, cert, key }: NatsSettings['files']): Promise<Record<string, string>> {
+async function readPems({ ca, cert, key }: NatsOptions['files']): Promise<Record<string, string>> {
   const pems: Record<string, string> = {};
   if (ca !== '') pems.ca = await readOption('nats-tlscacert', ca, requirePem);
   if (cert === '') return pems;
@@ -66,7 +66,7 @@ async function readPems({ ca, cert, key }: NatsSettings['files']): Promise<Recor
 /** Throws `invalid_argument`, with the option and the path, if a file cannot be used. */
 export async function credentialsOf(
   server: NatsServer,
-  files: NatsSettings['files'],
+  files: NatsOptions['files'],
 ): Promise<ConnectionOptions> {
   const login = await loginOf(server, files.creds);
   const pems = await readPems(files);

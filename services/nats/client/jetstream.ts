@@ -12,7 +12,7 @@ import { ShoalError } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import { printable } from '#lib/text/printable';
 import type { Broker, Message, ReadStart, StoredMessage, StreamKind } from '../broker.ts';
-import type { NatsSettings } from '../settings.ts';
+import type { NatsOptions } from '../settings.ts';
 import { type PageDeps, readPages } from './pages.ts';
 import { changedLimits, limitsOf, streamName, subjectPrefix } from './stream-config.ts';
 
@@ -42,7 +42,7 @@ function hasCode(error: unknown, ...codes: readonly number[]): boolean {
 }
 
 export interface JetStreamOptions {
-  readonly settings: NatsSettings;
+  readonly settings: NatsOptions;
   readonly clusterId: string;
 }
 

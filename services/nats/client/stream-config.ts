@@ -4,7 +4,7 @@ import type { StreamConfig } from '@nats-io/jetstream';
 import { nsPerMs } from '#lib/time-units';
 import type { StreamKind } from '../broker.ts';
 import { token } from '../messages.ts';
-import { ageMsMaxOf, bytesMaxOf, type NatsSettings } from '../settings.ts';
+import { ageMsMaxOf, bytesMaxOf, type NatsOptions } from '../settings.ts';
 
 /** How long the server remembers message ids. Its default; it must not exceed the age limit. */
 const duplicateWindowMs = 120_000;
@@ -20,7 +20,7 @@ export function subjectPrefix(clusterId: string, kind: StreamKind): string {
   return `shoal.${token(clusterId)}.${kind}.`;
 }
 
-export function limitsOf(settings: NatsSettings, kind: StreamKind): Limits {
+export function limitsOf(settings: NatsOptions, kind: StreamKind): Limits {
   const ageMs = ageMsMaxOf(settings, kind);
   return {
     max_age: ageMs * nsPerMs,
@@ -32,7 +32,7 @@ export function limitsOf(settings: NatsSettings, kind: StreamKind): Limits {
 
 /** The limits that the user has set and the stream does not have. */
 export function changedLimits(
-  settings: NatsSettings,
+  settings: NatsOptions,
   kind: StreamKind,
   current: Limits,
 ): Partial<Limits> {

@@ -1,14 +1,14 @@
-/** Settings, tasks and messages for the tests of the archive. */
+/** Options, tasks and messages for the tests of the archive. */
 import { must } from '#lib/assert';
 import type { ArchivedTask } from '#services/api/archive/types';
 import type { Message } from '../broker.ts';
 import { encodeBatch } from '../logs/log-message.ts';
-import { type NatsSettings, natsSettingsOf } from '../settings.ts';
+import { type NatsOptions, natsOptionsOf } from '../settings.ts';
 
 /** The keys are the names of options without `nats-`. */
-export function settingsOf(options: Readonly<Record<string, string>>): NatsSettings {
+export function settingsOf(options: Readonly<Record<string, string>>): NatsOptions {
   return must(
-    natsSettingsOf((name) => options[name.slice('nats-'.length)] ?? ''),
+    natsOptionsOf((name) => options[name.slice('nats-'.length)] ?? ''),
     'the options have a URL',
   );
 }

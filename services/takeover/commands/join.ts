@@ -85,7 +85,7 @@ export async function join(
   refuseOtherSwarm(nodeId, local.member);
   const manager = formatHostPort({ host, port });
   if (nodeId === '') {
-    const kept = await deps.adoptSettings({ engine, shoal }, deps.clock, progress);
+    const kept = await deps.adoptOptions({ engine, shoal }, deps.clock, progress);
     noteFindings(context, 'These settings differ:', kept);
     progress(`joining ${manager}`);
   }

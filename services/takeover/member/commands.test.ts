@@ -155,7 +155,7 @@ class Machine {
       readDockerMember: async () => member,
       readInventory: async () => inventory,
       convertState: () => ({ store: StoreSnapshot.create(), findings: this.findings }),
-      adoptSettings: async () => {
+      adoptOptions: async () => {
         this.effects.push('settings');
         return [];
       },

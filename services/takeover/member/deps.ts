@@ -9,7 +9,7 @@ import type { TakeoverContext } from '../context.ts';
 import { connectEngine } from '../engine.ts';
 import type { Finding } from '../finding.ts';
 import { convertState } from '../import/convert.ts';
-import { adoptSettings } from '../node/daemon-json/adopt-settings.ts';
+import { adoptOptions } from '../node/daemon-json/adopt-settings.ts';
 import { readInventory } from '../node/inventory.ts';
 import { remoteSteps } from '../node/remote.ts';
 import type { Progress, UnsharedVolume } from '../node/steps.ts';
@@ -17,7 +17,7 @@ import { isLocked, readDockerMember } from '../state/read-member.ts';
 
 export const memberDeps = {
   ...{ readSource, connectEngine, isLocked, readDockerMember, readInventory },
-  ...{ convertState, adoptSettings, remoteSteps },
+  ...{ convertState, adoptOptions, remoteSteps },
   clock: systemClock as Clock,
 };
 

@@ -37,7 +37,7 @@ export async function importState(start: Start, port: number): Promise<void> {
   const { context, deps, shoal, engine, local, state, progress } = start;
   const { store, findings } = deps.convertState(state.store, [await deps.readInventory(engine)]);
   refuseBlocked(context, findings.filter(isBlocking));
-  const kept = await deps.adoptSettings({ engine, shoal }, deps.clock, progress);
+  const kept = await deps.adoptOptions({ engine, shoal }, deps.clock, progress);
   noteFindings(context, 'These settings differ:', kept);
   const { nodeId } = local.member;
   const others = start.nodes

@@ -9,7 +9,7 @@ import { blocks, differs } from '../import/findings.ts';
 import type { Network } from './containers/docker-json.ts';
 import { listStandalone } from './containers/list.ts';
 import { listContainers } from './containers/source.ts';
-import { settingsFindings } from './daemon-json/engine-settings.ts';
+import { optionFindings } from './daemon-json/engine-settings.ts';
 import { type DockerVolume, listVolumes } from './docker-volumes.ts';
 import { jobFindings, thisHost } from './host/jobs.ts';
 import { type ImageJson, referencesOf } from './images.ts';
@@ -137,7 +137,7 @@ export async function readInventory(engine: Client, host = thisHost): Promise<In
   const [storage, standalone, ofSettings] = await Promise.all([
     readStorage(engine),
     listStandalone(engine),
-    settingsFindings(engine),
+    optionFindings(engine),
   ]);
   const ofJobs = await jobFindings(storage.hostname, host);
   const findings = [...storage.findings, ...standalone.findings, ...ofSettings, ...ofJobs];

@@ -1,28 +1,28 @@
-/** Gives the shoald of this machine the settings of the Docker Engine beside it. */
+/** Gives the shoald of this machine the options of the Docker Engine beside it. */
 
 import { type Clock, within } from '#lib/clock';
 import { messageOf, ShoalError } from '#lib/errors';
-import type { AdoptedSettings, DockerSettings } from '#services/api/backend';
+import type { AdoptedOptions, DockerOptions } from '#services/api/backend';
 import { ApiError } from '#services/client/api';
 import type { Client } from '#services/client/client';
 import { NotYet, timeOf, until } from '#services/client/wait';
 import { problemsOf } from '#services/settings/load';
 import type { Finding } from '../../finding.ts';
 import type { Progress } from '../steps.ts';
-import { readEngineSettings } from './engine-settings.ts';
-import { leftFinding, translateSettings } from './translate.ts';
+import { readEngineOptions } from './engine-settings.ts';
+import { leftFinding, translateOptions } from './translate.ts';
 
 /** shoald stops within 20 s, and starts within a few seconds even on a busy machine. */
 const restartDeadlineMs = 90_000;
 
-/** Returns when the daemon runs with the settings. It restarts itself if it must. */
-export async function applySettings(
+/** Returns when the daemon runs with the options. It restarts itself if it must. */
+export async function applyOptions(
   shoal: Pick<Client, 'post'>,
-  body: DockerSettings,
+  body: DockerOptions,
   clock: Clock,
   progress: Progress,
-): Promise<AdoptedSettings> {
-  const send = (): Promise<AdoptedSettings> => shoal.post('/shoal/v1/takeover/settings', { body });
+): Promise<AdoptedOptions> {
+  const send = (): Promise<AdoptedOptions> => shoal.post('/shoal/v1/takeover/settings', { body });
   const first = await send();
   if (first.isInEffect) return first;
   if (first.added.length > 0) progress(`added to ${first.path}: ${first.added.join(', ')}`);
@@ -51,17 +51,17 @@ export async function applySettings(
 }
 
 /**
- * Call this outside shoald, before the node enters the swarm. Returns the settings for which shoald
+ * Call this outside shoald, before the node enters the swarm. Returns the options for which shoald
  * keeps a value of its own.
  */
-export async function adoptSettings(
+export async function adoptOptions(
   { engine, shoal }: { readonly engine: Client; readonly shoal: Client },
   clock: Clock,
   progress: Progress,
 ): Promise<readonly Finding[]> {
-  const found = await readEngineSettings(engine);
-  const { settings } = translateSettings(found, problemsOf);
+  const found = await readEngineOptions(engine);
+  const { settings } = translateOptions(found, problemsOf);
   const body = { settings, dockerFile: found.path };
-  const { left } = await applySettings(shoal, body, clock, progress);
+  const { left } = await applyOptions(shoal, body, clock, progress);
   return left.map((each) => leftFinding(found.info.Name, each));
 }

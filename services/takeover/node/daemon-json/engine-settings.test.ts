@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { problemsOf } from '#services/settings/load';
 import { findingJson } from '../../finding.ts';
-import { readEngineSettings } from './engine-settings.ts';
-import { type SettingsInfo, type Translation, translateSettings } from './translate.ts';
+import { readEngineOptions } from './engine-settings.ts';
+import { type OptionsInfo, type Translation, translateOptions } from './translate.ts';
 
-const plainInfo: SettingsInfo = {
+const plainInfo: OptionsInfo = {
   Name: 'w1',
   DockerRootDir: '/var/lib/docker',
   LoggingDriver: 'json-file',
@@ -33,9 +33,9 @@ async function machine(context: TestContext) {
       await symlink(proc, join(folder, 'cwd'));
       await symlink(root, join(folder, 'root'));
     },
-    translate: async (info: Partial<SettingsInfo> = {}): Promise<Translation> => {
+    translate: async (info: Partial<OptionsInfo> = {}): Promise<Translation> => {
       const engine = { get: async <T>() => ({ ...plainInfo, ...info }) as T };
-      return translateSettings(await readEngineSettings(engine, { proc, configFile }), problemsOf);
+      return translateOptions(await readEngineOptions(engine, { proc, configFile }), problemsOf);
     },
   };
 }

@@ -1,4 +1,4 @@
-/** Reads the settings of the Docker Engine on this machine: `info`, flags, file and environment. */
+/** Reads the options of the Docker Engine on this machine: `info`, flags, file and environment. */
 import { readdir, readFile, readlink, realpath, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { isSystemError } from '#lib/disk/problem';
@@ -12,9 +12,9 @@ import { parseObject } from '#services/settings/daemon-json';
 import { problemsOf, usualPaths } from '#services/settings/load';
 import type { Finding } from '../../finding.ts';
 import { parseDockerdFlags } from './dockerd-flags.ts';
-import { type EngineSettings, type SettingsInfo, translateSettings } from './translate.ts';
+import { type EngineOptions, type OptionsInfo, translateOptions } from './translate.ts';
 
-export interface FoundSettings extends EngineSettings {
+export interface FoundOptions extends EngineOptions {
   /** The Engine's config file; empty if it is unknown. */
   readonly path: string;
 }
@@ -25,7 +25,7 @@ export interface SystemPaths {
   readonly configFile: string;
 }
 
-type ProcessSettings = Omit<FoundSettings, 'info'>;
+type ProcessOptions = Omit<FoundOptions, 'info'>;
 
 const systemPaths: SystemPaths = { proc: '/proc', configFile: usualPaths.docker };
 
@@ -44,9 +44,9 @@ async function findEngines(proc: string): Promise<string[]> {
 }
 
 /** Reads the files as the process sees them: an Engine in a container has others than this node. */
-async function readProcess(folder: string, usualFile: string): Promise<ProcessSettings> {
+async function readProcess(folder: string, usualFile: string): Promise<ProcessOptions> {
   const flags = parseDockerdFlags((await wordsOf(join(folder, 'cmdline'))).slice(1));
-  let found: ProcessSettings = { settings: flags.settings, proxies: {}, path: '', problem: '' };
+  let found: ProcessOptions = { settings: flags.settings, proxies: {}, path: '', problem: '' };
   try {
     const path = resolve(await readlink(join(folder, 'cwd')), flags.configFile ?? usualFile);
     const proxies = proxiesOf(parsePairs(await wordsOf(join(folder, 'environ'))));
@@ -62,7 +62,7 @@ async function readProcess(folder: string, usualFile: string): Promise<ProcessSe
 }
 
 /** With `userns-remap`, the directory in `info` is one below the data root. */
-async function hasRoot({ settings }: ProcessSettings, { DockerRootDir }: SettingsInfo) {
+async function hasRoot({ settings }: ProcessOptions, { DockerRootDir }: OptionsInfo) {
   const named = String(settings['data-root'] || settings.graph || '/var/lib/docker');
   const real = (await unlessMissing(realpath(named), 'EACCES')) ?? resolve(named);
   return [DockerRootDir, DockerRootDir.replace(/\/\d+\.\d+$/, '')].includes(real);
@@ -74,12 +74,12 @@ async function isOnHost(folder: string): Promise<boolean> {
   return its === undefined || (own.dev === its.dev && own.ino === its.ino);
 }
 
-export async function readEngineSettings(
+export async function readEngineOptions(
   engine: Pick<Client, 'get'>,
   { proc, configFile }: SystemPaths = systemPaths,
-): Promise<FoundSettings> {
-  const info = await engine.get<SettingsInfo>('/info');
-  const candidates: (ProcessSettings & { readonly isOnHost: boolean })[] = [];
+): Promise<FoundOptions> {
+  const info = await engine.get<OptionsInfo>('/info');
+  const candidates: (ProcessOptions & { readonly isOnHost: boolean })[] = [];
   for (const folder of await findEngines(proc)) {
     const found = await unlessMissing(readProcess(folder, configFile), 'ESRCH');
     // A file that cannot be read may name the data root.
@@ -94,7 +94,7 @@ export async function readEngineSettings(
   return { info, ...(best ?? { settings: {}, proxies: {}, path: '', problem }) };
 }
 
-/** Reports the settings of the Engine that Shoal would not take over. Changes nothing. */
-export async function settingsFindings(engine: Client): Promise<Finding[]> {
-  return [...translateSettings(await readEngineSettings(engine), problemsOf).findings];
+/** Reports the options of the Engine that Shoal would not take over. Changes nothing. */
+export async function optionFindings(engine: Client): Promise<Finding[]> {
+  return [...translateOptions(await readEngineOptions(engine), problemsOf).findings];
 }

@@ -1,17 +1,17 @@
-/** Decides which settings of a Docker Engine Shoal takes over, and explains the others. Pure. */
+/** Decides which options of a Docker Engine Shoal takes over, and explains the others. Pure. */
 
 import { definedFields, type Fields } from '#lib/objects';
 import type { Harm } from '#proto/model/findings/finding';
-import type { LeftSetting } from '#services/api/backend';
-import { adopt, type OwnSettings } from '#services/settings/adoption';
+import type { LeftOption } from '#services/api/backend';
+import { adopt, type OwnOptions } from '#services/settings/adoption';
 import { configOf, withOptions } from '#services/settings/daemon-json';
 import type { OptionName, Values } from '#services/settings/options';
 import type { Finding } from '../../finding.ts';
 import { differs } from '../../import/findings.ts';
 import { isSnap } from '../retire/stop-engine.ts';
 
-/** The part of `GET /info` that shows settings. */
-export interface SettingsInfo {
+/** The part of `GET /info` that shows options. */
+export interface OptionsInfo {
   readonly Name: string;
   readonly DockerRootDir: string;
   readonly ServerVersion?: string;
@@ -25,8 +25,8 @@ export interface SettingsInfo {
   } | null;
 }
 
-export interface EngineSettings {
-  readonly info: SettingsInfo;
+export interface EngineOptions {
+  readonly info: OptionsInfo;
   /** Its config file and its flags, as the content of one daemon.json. */
   readonly settings: Fields;
   /** The proxies in its environment. */
@@ -41,7 +41,7 @@ export interface Translation {
   readonly findings: readonly Finding[];
 }
 
-/** Both daemons trust these without a setting. */
+/** Both daemons trust these without an option. */
 const loopbackBlocks: readonly string[] = ['127.0.0.0/8', '::1/128'];
 const usualHost = /^(fd:\/\/.*|unix:\/\/((\/var)?\/run\/docker\.sock)?)$/;
 const usualDataRoot = '/var/lib/docker';
@@ -62,7 +62,7 @@ const dockerOnly: Readonly<Partial<Record<OptionName, readonly [string, string]>
 };
 
 /** Docker reloads these without a restart, so its file may say something else by now. */
-function liveValuesOf({ Labels, RegistryConfig: registries }: SettingsInfo): Values {
+function liveValuesOf({ Labels, RegistryConfig: registries }: OptionsInfo): Values {
   const indexes = Object.entries(registries?.IndexConfigs ?? {});
   return {
     label: Labels ?? [],
@@ -89,11 +89,11 @@ function leftOut(node: string, key: string, reason: string, remedy: string): Fin
   return differs({ kind: 'node', name: node }, problem, remedy, harmOfLeaving(key));
 }
 
-export function leftFinding(node: string, { key, reason }: LeftSetting): Finding {
+export function leftFinding(node: string, { key, reason }: LeftOption): Finding {
   return leftOut(node, key, reason, `If containers need it, change ${ownFile} and restart shoald.`);
 }
 
-function dockerOnlyFindings({ Name, DockerRootDir }: SettingsInfo, values: Values): Finding[] {
+function dockerOnlyFindings({ Name, DockerRootDir }: OptionsInfo, values: Values): Finding[] {
   const findings = Object.entries(dockerOnly).flatMap(([key, [reason, remedy]]) =>
     key in values ? leftOut(Name, key, reason, remedy) : [],
   );
@@ -120,7 +120,7 @@ function dockerOnlyFindings({ Name, DockerRootDir }: SettingsInfo, values: Value
 }
 
 /** The files in volumes belong to shifted user ids, and root in a container would be the node's. */
-function userNamespaceFindings({ Name, SecurityOptions }: SettingsInfo): Finding[] {
+function userNamespaceFindings({ Name, SecurityOptions }: OptionsInfo): Finding[] {
   if (!SecurityOptions?.includes('name=userns')) return [];
   const reason = "Shoal has no user namespaces, so containers would run with the node's user ids";
   const remedy = 'Run this Engine without "userns-remap" first, and adjust the owners of its data.';
@@ -128,7 +128,7 @@ function userNamespaceFindings({ Name, SecurityOptions }: SettingsInfo): Finding
 }
 
 /** Before Docker 29, containers inherited a high limit of open files from the Engine. */
-function openFilesFindings({ Name, ServerVersion = '' }: SettingsInfo, values: Values): Finding[] {
+function openFilesFindings({ Name, ServerVersion = '' }: OptionsInfo, values: Values): Finding[] {
   const inherits = Number.parseInt(ServerVersion, 10) < 29;
   const ulimits = [values['default-ulimit'] ?? []].flat();
   if (!inherits || ulimits.some((each) => String(each).startsWith('nofile='))) return [];
@@ -153,9 +153,9 @@ function otherKeyFindings(node: string, settings: Fields): Finding[] {
   );
 }
 
-export function translateSettings(
-  { info, settings, proxies, problem }: EngineSettings,
-  problemsOf: OwnSettings['problemsOf'],
+export function translateOptions(
+  { info, settings, proxies, problem }: EngineOptions,
+  problemsOf: OwnOptions['problemsOf'],
 ): Translation {
   const { Name: name, LoggingDriver: driver } = info;
   const { values } = configOf(settings, '');
