@@ -38,6 +38,13 @@ export interface SavedNode {
   readonly dependencies?: Plain;
 }
 
+/** These flags of a node's description only told its version. The level has replaced them. */
+function withoutRetiredFlags(name: string, value: unknown): unknown {
+  if (name !== 'description' || typeof value !== 'object' || value === null) return value;
+  const retired = ['imageMounts', 'copiesImages', 'hostAccess'];
+  return Object.fromEntries(Object.entries(value).filter(([key]) => !retired.includes(key)));
+}
+
 export class SavedCluster {
   readonly folder = mkdtempSync(join(tmpdir(), 'shoal-saved-'));
   readonly objects: SavedObjects;
@@ -65,7 +72,7 @@ export class SavedCluster {
       if (entry.header.type === 'file') files.set(entry.header.name, Buffer.concat(chunks));
     }
     const text = gunzipSync(readFileSync(join(testdata, `${name}.json.gz`))).toString();
-    return new SavedCluster(files, JSON.parse(text));
+    return new SavedCluster(files, JSON.parse(text, withoutRetiredFlags));
   }
 
   file(name: string): Buffer {
