@@ -15,6 +15,7 @@ const kept = [
   [700_716, rollouts, 'a release begins when no spec has worked'],
   [700_783, rollouts, 'containerd restarts, so the crash of a task is reported late'],
   [700_867, rollouts, 'a release is scaled up, and down again at once'],
+  [800_116, rollouts, 'a container lacks a route that its node does not need just now'],
 ] as const;
 
 const simulator = new Simulator(await bundleSimulator());

@@ -127,6 +127,8 @@ class Kernels {
       lost = deleted.filter(isOfGuest);
       if (isNotified(first)) await this.#awaitRepair(host, first, missing);
       else await this.#verify(host, random, missing);
+      // No time has passed if the container lacks an object that its node does not need just now.
+      await cluster.sleep(pollMs);
     }
     this.#damaged.delete(host);
   }
