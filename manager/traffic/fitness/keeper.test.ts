@@ -10,6 +10,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { oldestLevel } from '#proto/model/levels/table';
 import { nodeCondition } from '#proto/model/node/conditions';
 import { Scene } from './testing/scene.ts';
 
@@ -171,6 +172,16 @@ test('lead: Raft reaches the managers, but no node has a session → handed to t
   assert.deepEqual(scene.successors, []);
   await scene.after(10);
   assert.deepEqual(scene.successors, ['b']);
+});
+
+test('lead: the other managers are refused as too old → it stays', async (t) => {
+  const scene = await Scene.start(t);
+  for (const id of 'bc') {
+    await scene.describe(id, { level: oldestLevel - 1 });
+    await scene.endSession(id, NodeStatusState.DISCONNECTED);
+  }
+  await scene.after(60);
+  assert.deepEqual(scene.successors, []);
 });
 
 test('lead: Raft reaches one manager that has no session → handed to that one, later', async (t) => {

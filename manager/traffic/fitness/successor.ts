@@ -2,6 +2,7 @@
 import type { HandoverCause, MemberStatus, RaftStatus } from '#manager/state/raft/types';
 import type { ReadTx } from '#manager/state/store/types';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
+import { isTooOld } from '#proto/model/levels/nodes';
 import { hasSlowDisk, hasStalledDisk } from '#proto/model/node/conditions';
 import type { Sights } from '../network-tables/sight.ts';
 
@@ -17,6 +18,9 @@ function ownIdOf({ raftId, members }: Status): string {
 }
 
 const isReady = (node: Node | undefined): boolean => node?.status?.state === NodeStatusState.READY;
+
+/** A manager that is too old has no session because the leader refuses it, and must not lead. */
+const isUndialled = (node: Node | undefined): boolean => !isReady(node) && !isTooOld(node);
 
 export function leadsWithSlowDisk(view: ReadTx, status: Status): boolean {
   return hasSlowDisk(view.node.get(ownIdOf(status))?.description?.conditions);
@@ -36,14 +40,14 @@ export function heirOfUndialled(
   if (!sights.sightOf(ownId)) return undefined;
   const heirs = status.members.filter(
     ({ nodeId, learner, reachable }) =>
-      reachable && !learner && nodeId !== ownId && !isReady(view.node.get(nodeId)),
+      reachable && !learner && nodeId !== ownId && isUndialled(view.node.get(nodeId)),
   );
   return heirs.find(({ raftId }) => raftId > status.raftId) ?? heirs[0];
 }
 
 /** Nothing announces that Raft reaches such a manager again. */
 export function lacksManager(view: ReadTx, { members }: Status): boolean {
-  return members.some(({ nodeId }) => !isReady(view.node.get(nodeId)));
+  return members.some(({ nodeId }) => isUndialled(view.node.get(nodeId)));
 }
 
 export function hasOnlyOwnSession(view: ReadTx, status: Status): boolean {
@@ -63,6 +67,7 @@ export function handoverOf(view: ReadTx, sights: Sights, status: Status): Handov
   const candidates = status.members.filter(({ nodeId, learner, reachable, matchIndex = 0 }) => {
     const { fitness, description } = view.node.get(nodeId) ?? {};
     if (learner || !reachable || matchIndex < status.commit) return false;
+    if (isTooOld({ description })) return false;
     return !fitness?.silentPeerIds.length && !hasStalledDisk(description?.conditions);
   });
   const linked = candidates.find(({ nodeId }) =>
