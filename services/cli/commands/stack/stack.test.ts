@@ -107,6 +107,14 @@ test('stack rm --detach=false → waits until the tasks have ended', async () =>
   assert.equal(requests(run).filter((request) => request === `GET /tasks?${byLabel}`).length, 2);
 });
 
+test('stack rm --detach=false: a task is never reported as ended → fails, and says why', async () => {
+  const words = ['stack', 'rm', '--detach=false', 'shop'];
+  const running = { body: [task('running')] };
+  const run = await shoal(words, { answers: { ...answers, 'GET /tasks': running } });
+  assert.equal(run.code, 1);
+  assert.match(run.err, /stack shop is removed, but 1 task has not stopped: "shoal node ls"/);
+});
+
 test('stack rm: a blank name → refused before anything is removed', async () => {
   const run = await shoal(['stack', 'rm', 'shop', ' '], { answers });
   assert.deepEqual([run.code, run.err, run.seen], [1, 'Error: invalid stack name: " "\n', []]);
