@@ -4,8 +4,8 @@ import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { settle } from '#lib/testing/fake-clock';
 import { modelPlaces } from '#machine/testing/model-host';
+import { suspectRefusal } from '#model/node/clones';
 import { createNode, TaskState } from '#proto/gen/swarm';
-import { suspectRefusal } from '#proto/model/node/clones';
 import { Bench, complete, onOverlay, overlay, stop, withBench, withTask } from './testing/bench.ts';
 import { managersWaitMs } from './worker/worker.ts';
 

@@ -7,7 +7,7 @@ BUILD_LOCK=$ROOT/dist/.lock
 
 build_is_stale() {
   [[ -e $BUILD_STAMP ]] || return 0
-  [[ -n $(cd "$ROOT" && find lib proto manager machine agent services infra/*.ts \
+  [[ -n $(cd "$ROOT" && find lib proto model manager machine agent services infra/*.ts \
     package.json package-lock.json tsconfig.json -newer "$BUILD_STAMP" -type f -print -quit) ]]
 }
 

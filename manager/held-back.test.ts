@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { settle } from '#lib/testing/fake-clock';
+import { openProblems } from '#model/problems/open';
+import { putRebuild } from '#model/rebuild/record';
 import {
   Annotations,
   CreateServiceRequest,
@@ -9,8 +11,6 @@ import {
   RebuildPhase,
   type ServiceSpec,
 } from '#proto/gen/swarm';
-import { openProblems } from '#proto/model/problems';
-import { putRebuild } from '#proto/model/rebuild';
 import {
   addCluster,
   addNode,

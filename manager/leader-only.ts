@@ -5,7 +5,7 @@
 import { ShoalError } from '#lib/errors';
 import type { Method, Service } from '#lib/rpc/service';
 import type { CallContext, Handlers } from '#lib/rpc/types';
-import { asLeaderLost } from '#proto/model/reasons/refusals';
+import { asLeaderLost } from '#model/reasons/refusals';
 
 /** Creates the error for a call that only the leader can handle. */
 export function notLeader(leaderAddress: string | undefined): ShoalError {

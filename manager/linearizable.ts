@@ -7,7 +7,7 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import type { Service } from '#lib/rpc/service';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import { withEither } from '#lib/signal';
-import { asLeaderLost } from '#proto/model/reasons/refusals';
+import { asLeaderLost } from '#model/reasons/refusals';
 
 /** A confirmation takes a round trip. Without a majority the leader steps down in two elections. */
 export const confirmDeadlineMs = 3_000;

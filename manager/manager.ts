@@ -11,6 +11,10 @@ import { withoutEffect } from '#lib/rpc/leader-client';
 import type { Service } from '#lib/rpc/service';
 import type { Server } from '#lib/rpc/transport';
 import type { CallContext, CallOptions, Client, Handlers } from '#lib/rpc/types';
+import { newUnlockKey } from '#model/cluster/unlock-key';
+import { systemActor } from '#model/events/actor';
+import { isDockerEngine } from '#model/levels/nodes';
+import { defaultGatewayRange } from '#model/network/gateway-range';
 import {
   AgentService,
   type CallNotice,
@@ -34,10 +38,6 @@ import {
   RaftMembershipService,
   ResourceAllocatorService,
 } from '#proto/gen/swarm';
-import { systemActor } from '#proto/model/events/actor';
-import { isDockerEngine } from '#proto/model/levels/nodes';
-import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
-import { newUnlockKey } from '#proto/model/unlock-key';
 import { type Membership as ControlMembership, createControl } from './control/control.ts';
 import { type ClusterCopy, copyCluster } from './control/dry-run.ts';
 import { joinsHandlers } from './control/node/withdrawal.ts';

@@ -9,6 +9,8 @@ import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
+import { newUnlockKey } from '#model/cluster/unlock-key';
+import { ownLevel } from '#model/levels/table';
 import {
   type NetworkTable,
   type NetworkTablesService,
@@ -38,8 +40,6 @@ import {
   TaskSpec,
   TaskState,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { newUnlockKey } from '#proto/model/unlock-key';
 import { createControl } from './control/control.ts';
 import { createTestStore } from './state/store/testing/test-store.ts';
 import { Allocator } from './tasks/allocator/allocator.ts';

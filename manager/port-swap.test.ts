@@ -4,6 +4,8 @@ import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { observedState } from '#model/base/task-state';
+import { ownLevel } from '#model/levels/table';
 import {
   Annotations,
   EndpointSpec,
@@ -20,8 +22,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { observedState } from '#proto/model/task-state';
 import { createTestStore } from './state/store/testing/test-store.ts';
 import type { WriteTx } from './state/store/types.ts';
 import { Allocator } from './tasks/allocator/allocator.ts';

@@ -7,6 +7,7 @@ import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
+import { ownLevel } from '#model/levels/table';
 import {
   Annotations,
   EndpointSpec,
@@ -20,7 +21,6 @@ import {
   ServiceSpec,
   TaskState,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
 import { createHeldStore } from './state/store/testing/test-store.ts';
 import type { Store } from './state/store/types.ts';
 import { Allocator } from './tasks/allocator/allocator.ts';

@@ -26,7 +26,7 @@ import { allRuns } from './support/runs.ts';
 import { type Group, groupsOf } from './support/test-groups.ts';
 
 const root = join(import.meta.dirname, '..');
-const modules = ['lib', 'proto', 'manager', 'machine', 'agent', 'services', 'test'];
+const modules = ['lib', 'proto', 'model', 'manager', 'machine', 'agent', 'services', 'test'];
 /** Needs root and real containers; `npm run e2e` runs it. */
 const excluded = 'test/e2e/';
 /** More processes gain little, because each compiles the code again. */

@@ -13,6 +13,7 @@ import { type UsageDeps, watchUsage } from '#machine/containers/stats/watch-usag
 import { listProcesses } from '#machine/containers/top';
 import type { ContainerUsage } from '#machine/containers/usage';
 import type { ContainerProcess, ProcessRequest, TerminalSize } from '#machine/runtime/process';
+import { lostExitCode } from '#model/service/runtimes';
 import {
   type AgentService,
   createCheckTaskPortsResponse,
@@ -25,7 +26,6 @@ import {
   type TaskCommand,
   type TaskUsage,
 } from '#proto/gen/shoal';
-import { lostExitCode } from '#proto/model/runtimes';
 import { findClosedPort, type ListeningDeps } from '../task/executor/listening.ts';
 import type { OneOffUsers } from '../task/executor/one-off-users.ts';
 

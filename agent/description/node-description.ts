@@ -3,6 +3,12 @@
  * networks, volumes and logs that it supports.
  */
 import * as os from 'node:os';
+import { ownLevel } from '#model/levels/table';
+import { logDrivers } from '#model/logging/log-driver';
+import { macvlanPlugin } from '#model/network/network';
+import { encryptionPlugin } from '#model/network/wireguard';
+import { describeLacks } from '#model/node/conditions';
+import type { Lack } from '#model/reasons/lacks';
 import type {
   GenericResource,
   NodeDescription,
@@ -17,12 +23,6 @@ import {
   createResources,
   NodeDescription as NodeDescriptionType,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { logDrivers } from '#proto/model/logging/log-driver';
-import { macvlanPlugin } from '#proto/model/network';
-import { describeLacks } from '#proto/model/node/conditions';
-import type { Lack } from '#proto/model/reasons/lacks';
-import { encryptionPlugin } from '#proto/model/wireguard';
 
 export interface MachineResources {
   readonly hostname: string;

@@ -10,7 +10,7 @@ import { ReconcileLoop } from '#lib/reconcile-loop';
 import { abortable } from '#lib/signal';
 import type { CarriedVolumes } from '#machine/volumes/carried/carried-volumes';
 import type { LocalVolumes } from '#machine/volumes/volumes';
-import { deepEqual } from '#proto/model/equal';
+import { deepEqual } from '#model/base/equal';
 
 /** Most programs write soon after their start or never, so the pauses between looks double. */
 const lookMsMin = 2_000;

@@ -4,9 +4,9 @@ import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { Volume } from '#machine/volumes/volumes';
+import { validateNodeDescription } from '#manager/model/node-description';
+import { anonymousLabel, volumeReportPeriodMs } from '#model/volumes/report';
 import { NodeDescription } from '#proto/gen/swarm';
-import { validateNodeDescription } from '#proto/model/validate/node-description';
-import { anonymousLabel, volumeReportPeriodMs } from '#proto/model/volumes/report';
 import { Describer } from './describer.ts';
 import { reportedVolumes, VolumeReport } from './volume-report.ts';
 

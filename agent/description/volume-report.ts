@@ -12,24 +12,24 @@ import { asideOf } from '#machine/volumes/records';
 import type { LocalVolumes, Removal, Volume } from '#machine/volumes/volumes';
 import { trackingOf } from '#machine/volumes/work/rules';
 import type { VolumeWork } from '#machine/volumes/work/volume-work';
-import {
-  createNodeVolume,
-  DiscardedVolume,
-  type NodeDescription,
-  NodeVolume,
-} from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
-import { deepEqual } from '#proto/model/equal';
-import { reportedVolumesBytesMax } from '#proto/model/limits';
-import { timestampOfMs } from '#proto/model/time';
-import { isNodeLocal } from '#proto/model/volumes/data-mounts';
+import { stackLabel } from '#model/access/roles';
+import { deepEqual } from '#model/base/equal';
+import { reportedVolumesBytesMax } from '#model/base/limits';
+import { timestampOfMs } from '#model/base/time';
+import { isNodeLocal } from '#model/volumes/data-mounts';
 import {
   anonymousLabel,
   mayHaveOptions,
   optionsDigest,
   reportedRemovalsBytesMax,
   volumeReportPeriodMs,
-} from '#proto/model/volumes/report';
+} from '#model/volumes/report';
+import {
+  createNodeVolume,
+  DiscardedVolume,
+  type NodeDescription,
+  NodeVolume,
+} from '#proto/gen/swarm';
 
 /** A deployment creates several volumes at once. They are reported together. */
 const reportDelayMs = 200;

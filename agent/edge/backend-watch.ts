@@ -11,10 +11,10 @@ import type {
   ProbeResult,
   ProbeTarget,
 } from '#machine/edge/types';
+import { isFallback } from '#model/edge/fallback';
+import { sumOf, type TrafficCounts } from '#model/edge/traffic-counts';
+import { routeKey } from '#model/settings/types/route';
 import { type BackendFault, BackendFaultKind } from '#proto/gen/shoal';
-import { isFallback } from '#proto/model/edge/fallback';
-import { routeKey } from '#proto/model/edge/route';
-import { sumOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
 
 const { SILENT, TLS } = BackendFaultKind;
 

@@ -4,11 +4,11 @@ import { parseSubnet } from '#lib/ip/ip-address';
 import { notInstalledText } from '#lib/process/packages';
 import { type FloatingDesired, type FloatingFacts, noAddresses } from '#machine/floating/types';
 import type { Address } from '#machine/network/kernel/objects';
+import { vrrpNodesMax } from '#model/edge/floating';
+import { findNode } from '#model/network/table-rows';
+import { leavingHandicap } from '#model/node/fitness';
 import type { NetworkTable, TableFloating, TableNode } from '#proto/gen/shoal';
 import { createFloatingReport, type FloatingReport } from '#proto/gen/swarm';
-import { vrrpNodesMax } from '#proto/model/edge/floating';
-import { leavingHandicap } from '#proto/model/node/fitness';
-import { findNode } from '#proto/model/table-rows';
 
 /** All fit nodes have the same, so the addresses never move back. A high one takes over sooner. */
 const fitPriority = 250;

@@ -6,9 +6,9 @@ import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { ModelFloating } from '#machine/floating/testing/model-floating';
 import { noAddresses } from '#machine/floating/types';
+import { vrrpNodesMax } from '#model/edge/floating';
+import { handicapOf } from '#model/node/fitness';
 import { NetworkTable, TableFloating, TableNode, TableRoute, TableService } from '#proto/gen/shoal';
-import { vrrpNodesMax } from '#proto/model/edge/floating';
-import { handicapOf } from '#proto/model/node/fitness';
 import { FloatingLoop } from './floating-loop.ts';
 import { type FloatingPlan, type FloatingSituation, planFloating } from './floating-plan.ts';
 

@@ -9,7 +9,7 @@ import { writeDurable } from '#lib/disk/durable';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { FloatingHost, Vrrp } from '#machine/floating/types';
-import { vrrpNodesMax } from '#proto/model/edge/floating';
+import { vrrpNodesMax } from '#model/edge/floating';
 
 /** The present peers, and at least as many former ones. */
 const knownMax = 2 * vrrpNodesMax;

@@ -2,10 +2,10 @@
 
 import { isShoalError } from '#lib/errors';
 import { StreamWaiter } from '#lib/rpc/stream-waiter';
+import { deepEqual } from '#model/base/equal';
+import { trafficEntriesMax } from '#model/edge/report-limits';
+import { followedBy } from '#model/edge/traffic-counts';
 import { EdgeReport, type EdgeTraffic, type EdgeUpdate } from '#proto/gen/shoal';
-import { trafficEntriesMax } from '#proto/model/edge/report-limits';
-import { followedBy } from '#proto/model/edge/traffic-counts';
-import { deepEqual } from '#proto/model/equal';
 import { type EdgeKeys, noKeys, withUpdate } from './keys.ts';
 import { merged } from './traffic.ts';
 

@@ -3,6 +3,11 @@
 import { backendWeightMax, type EdgeBackend, type EdgeRoute } from '#machine/edge/types';
 import type { EdgeNetworks } from '#machine/network/edge/paths';
 import { fittestOf } from '#machine/network/rows/backends';
+import { isFallback } from '#model/edge/fallback';
+import { guardedKey, isGuarded } from '#model/edge/options';
+import { isRouted, portFor } from '#model/edge/routes';
+import { sideWeights } from '#model/release/weights';
+import { routeKey } from '#model/settings/types/route';
 import {
   type BackendFault,
   EndpointState,
@@ -10,11 +15,6 @@ import {
   type TableEndpoint,
   type TableService,
 } from '#proto/gen/shoal';
-import { isFallback } from '#proto/model/edge/fallback';
-import { guardedKey, isGuarded } from '#proto/model/edge/options';
-import { routeKey } from '#proto/model/edge/route';
-import { isRouted, portFor } from '#proto/model/edge/routes';
-import { sideWeights } from '#proto/model/release/weights';
 import { lotsOf } from './affinity.ts';
 
 export type Paths = Pick<EdgeNetworks, 'pathTo' | 'silentNodes'>;

@@ -1,10 +1,10 @@
 /** Turns the result of the proxy's last change into a report and a condition of the node. Pure. */
 import { printable } from '#lib/text/printable';
 import type { Omission } from '#machine/edge/types';
+import { routeProblemsMax } from '#model/edge/report-limits';
+import { nodeCondition } from '#model/node/conditions';
+import { routeKey } from '#model/settings/types/route';
 import type { NodeCondition } from '#proto/gen/swarm';
-import { routeProblemsMax } from '#proto/model/edge/report-limits';
-import { routeKey } from '#proto/model/edge/route';
-import { nodeCondition } from '#proto/model/node/conditions';
 import type { EdgeStatus } from './leader-call.ts';
 import type { EdgePlan } from './plan.ts';
 

@@ -1,11 +1,11 @@
 /** Assigns the proxy's requests to services and revisions, and sums them up for the metrics. */
 
 import type { BackendTraffic } from '#machine/edge/types';
+import { withoutGuard } from '#model/edge/options';
+import { isRouted } from '#model/edge/routes';
+import { followedBy, noCounts, sumOf, type TrafficCounts } from '#model/edge/traffic-counts';
+import { routeKey } from '#model/settings/types/route';
 import type { EdgeTraffic, NetworkTable, TableEndpoint } from '#proto/gen/shoal';
-import { withoutGuard } from '#proto/model/edge/options';
-import { routeKey } from '#proto/model/edge/route';
-import { isRouted } from '#proto/model/edge/routes';
-import { followedBy, noCounts, sumOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
 import type { NodeTrafficTotal } from './types.ts';
 
 /** Long enough for a scraper to see the last value of a total, and for most requests to end. */

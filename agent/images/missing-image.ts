@@ -9,8 +9,8 @@ import { withEither } from '#lib/signal';
 import { repositoryOf } from '#machine/images/match';
 import type { RegistryAuth } from '#machine/images/registry-client/credentials';
 import type { ImageInfo, Images } from '#machine/images/types';
+import { acceptsWorkerTag, isUnreachable, withWorkerAdvice } from '#model/images/tag-trust';
 import type { ImageLocation } from '#proto/gen/shoal';
-import { acceptsWorkerTag, isUnreachable, withWorkerAdvice } from '#proto/model/images/tag-trust';
 import type { Copy, ImageCopier } from './image-copier.ts';
 
 /** A registry nearby answers within this time, and the other nodes are not asked at all. */

@@ -1,7 +1,7 @@
 /** Lets managers read the logs of this node's tasks, merged in the order of time. */
 import type { Handlers } from '#lib/rpc/types';
+import { mergeTaskLogs, type TaskLogSource } from '#model/logging/merge-tasks';
 import type { AgentService } from '#proto/gen/shoal';
-import { mergeTaskLogs, type TaskLogSource } from '#proto/model/logging/merge-tasks';
 import { type LogCallsDeps, readTaskLog } from './task-log.ts';
 
 export function logCalls(deps: LogCallsDeps): Pick<Handlers<typeof AgentService>, 'readLogs'> {

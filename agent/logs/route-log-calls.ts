@@ -3,9 +3,9 @@ import type { Clock } from '#lib/clock';
 import type { Handlers } from '#lib/rpc/types';
 import type { AccessLogs } from '#machine/logs/access-logs';
 import type { LogQuery } from '#machine/runtime/types';
+import { coversHost, hostOfLine } from '#model/edge/access-line';
+import { mergeTaskLogs, type TaskLogSource } from '#model/logging/merge-tasks';
 import type { AgentService } from '#proto/gen/shoal';
-import { coversHost, hostOfLine } from '#proto/model/edge/access-line';
-import { mergeTaskLogs, type TaskLogSource } from '#proto/model/logging/merge-tasks';
 import { readTaskLog, type TaskLogDeps } from './task-log.ts';
 
 export interface RouteLogCallsDeps {

@@ -3,6 +3,8 @@ import { type Clock, sleep } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import type { MergeControl } from '#lib/merge/merge';
 import type { ContainerInfo, Containers, LogLine, LogQuery } from '#machine/runtime/types';
+import { msOfTimestamp, parseRfc3339 } from '#model/base/time';
+import { lastTimeOf, runAfter } from '#model/logging/line-run';
 import {
   createTaskLogLine,
   LogLineKind,
@@ -10,8 +12,6 @@ import {
   type TaskLogLine,
   type TaskLogRequest,
 } from '#proto/gen/shoal';
-import { lastTimeOf, runAfter } from '#proto/model/logging/line-run';
-import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
 
 /** How often to look whether a created container has started. */
 const startPeriodMs = 250;

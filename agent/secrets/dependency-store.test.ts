@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isShoalError } from '#lib/errors';
+import { variablesOfLabel } from '#model/secrets/decrypted';
+import { templateContextOf } from '#model/templates/expand';
 import type { ContainerSpec } from '#proto/gen/swarm';
 import {
   createAnnotations,
@@ -16,8 +18,6 @@ import {
   createSecretSpec,
   createTask,
 } from '#proto/gen/swarm';
-import { variablesOfLabel } from '#proto/model/secrets/decrypted';
-import { templateContextOf } from '#proto/model/template';
 import { AwaitedError } from '../task/temporary.ts';
 import { DependencyStore } from './dependency-store.ts';
 

@@ -7,6 +7,14 @@ import { posix } from 'node:path';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { Mask } from '#lib/text/mask';
 import type { SecretFile } from '#machine/containers/secret-files';
+import { msOfTimestamp } from '#model/base/time';
+import { templateDriver } from '#model/checks/data';
+import { archivesOf, carriedOf, piecesOf } from '#model/files/carried';
+import { hasVariables } from '#model/secrets/decrypted';
+import { secretEntries } from '#model/secrets/entries';
+import { secretVariablesOf } from '#model/secrets/env';
+import { maskableTexts } from '#model/secrets/mask';
+import { type DataSources, expandData, type TemplateContext } from '#model/templates/expand';
 import type {
   Assignment,
   AssignmentsMessage,
@@ -22,14 +30,6 @@ import {
   createAssignmentChange,
   createAssignmentsMessage,
 } from '#proto/gen/swarm';
-import { archivesOf, carriedOf, piecesOf } from '#proto/model/files/carried';
-import { secretVariablesOf } from '#proto/model/secret-env';
-import { hasVariables } from '#proto/model/secrets/decrypted';
-import { secretEntries } from '#proto/model/secrets/entries';
-import { maskableTexts } from '#proto/model/secrets/mask';
-import { type DataSources, expandData, type TemplateContext } from '#proto/model/template';
-import { msOfTimestamp } from '#proto/model/time';
-import { templateDriver } from '#proto/model/validate/data';
 import { AwaitedError } from '../task/temporary.ts';
 import type { SavedDependencies } from './saved-dependencies.ts';
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { streamLogger } from '#lib/log';
+import { templateContextOf } from '#model/templates/expand';
 import {
   createContainerSpec,
   createFileTarget,
@@ -10,7 +11,6 @@ import {
   createSecretSpec,
   createTask,
 } from '#proto/gen/swarm';
-import { templateContextOf } from '#proto/model/template';
 import { DependencyStore } from './dependency-store.ts';
 import { SavedDependencies } from './saved-dependencies.ts';
 

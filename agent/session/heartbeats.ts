@@ -5,8 +5,8 @@
 import { type Clock, sleep, within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { withEither } from '#lib/signal';
+import { durationOfMs, msOfDuration } from '#model/base/time';
 import { createHeartbeatRequest, createPlannedStop } from '#proto/gen/swarm';
-import { durationOfMs, msOfDuration } from '#proto/model/time';
 import type { DispatcherClient } from './types.ts';
 
 /** Protects against a manager that sends zero. */

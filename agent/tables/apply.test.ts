@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { deepEqual } from '#model/base/equal';
 import {
   createNetworkTable,
   createTableChange,
@@ -9,7 +10,6 @@ import {
   createTableService,
   createTablesMessage,
 } from '#proto/gen/shoal';
-import { deepEqual } from '#proto/model/equal';
 import type { Tables } from './apply.ts';
 import { applyMessage, replay } from './apply.ts';
 import { parseTables, renderTables } from './table-file.ts';

@@ -1,5 +1,8 @@
 /** Applies a message of the leader's stream to the network tables of a node. Pure. */
 import { ShoalError } from '#lib/errors';
+import { deepEqual } from '#model/base/equal';
+import { changeOfPatch } from '#model/network/table-digests';
+import { changeTable, findEndpoint, findNode, headOfTable } from '#model/network/table-rows';
 import type {
   NetworkTable,
   TableChange,
@@ -7,9 +10,6 @@ import type {
   TableNode,
   TablesMessage,
 } from '#proto/gen/shoal';
-import { deepEqual } from '#proto/model/equal';
-import { changeOfPatch } from '#proto/model/table-digests';
-import { changeTable, findEndpoint, findNode, headOfTable } from '#proto/model/table-rows';
 
 export type Tables = ReadonlyMap<string, NetworkTable>;
 

@@ -3,8 +3,8 @@
  * service, so a report that only confirms new versions leaves out all other fields.
  */
 import type { CallOptions, Client } from '#lib/rpc/types';
+import { deepEqual } from '#model/base/equal';
 import { type NetworkTablesService, ReportTablesRequest } from '#proto/gen/shoal';
-import { deepEqual } from '#proto/model/equal';
 
 type Reporting = Pick<Client<typeof NetworkTablesService>, 'report'>;
 

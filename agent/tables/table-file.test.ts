@@ -1,6 +1,7 @@
 /** The file of the network tables after damage. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { deepEqual } from '#model/base/equal';
 import {
   createNetworkTable,
   createTableEndpoint,
@@ -8,7 +9,6 @@ import {
   createTableRoute,
   createTableService,
 } from '#proto/gen/shoal';
-import { deepEqual } from '#proto/model/equal';
 import { parseTables, renderTables } from './table-file.ts';
 
 const endpoints = [createTableEndpoint({ taskId: 'task1', addresses: ['10.0.1.5'] })];

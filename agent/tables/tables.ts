@@ -13,6 +13,9 @@ import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { Client } from '#lib/rpc/types';
 import type { NetworkReport, TableSource } from '#machine/network/table-source';
+import { isProtected } from '#model/edge/options';
+import { digestsOf } from '#model/network/table-digests';
+import { findEndpoint, findNode, rowsOfChange, rowsOfTable } from '#model/network/table-rows';
 import type {
   NetworkTable,
   NetworkTablesService,
@@ -21,9 +24,6 @@ import type {
   WatchTablesRequest,
 } from '#proto/gen/shoal';
 import { createReportTablesRequest, EndpointState } from '#proto/gen/shoal';
-import { isProtected } from '#proto/model/edge/options';
-import { digestsOf } from '#proto/model/table-digests';
-import { findEndpoint, findNode, rowsOfChange, rowsOfTable } from '#proto/model/table-rows';
 import { applyMessage, replay, type Tables, withoutPatches } from './apply.ts';
 import { TablesJournal } from './journal.ts';
 import { ReportSender } from './report-sender.ts';

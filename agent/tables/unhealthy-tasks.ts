@@ -3,8 +3,9 @@
  * containers started again after a reboot. This node does not wait for the managers to correct the
  * tables, because they may be unreachable.
  */
+
+import { changeTable, diffTables, headOfTable } from '#model/network/table-rows';
 import { EndpointState, type NetworkTable, type TableEndpoint } from '#proto/gen/shoal';
-import { changeTable, diffTables, headOfTable } from '#proto/model/table-rows';
 
 export class UnhealthyTasks {
   readonly #ids = new Set<string>();

@@ -1,7 +1,7 @@
 /** What the tasks of this node still need of the networks that an earlier run has left. */
 import type { NodeTask, SwarmSource } from '#machine/network/table-source';
-import { containerIdOf } from '#proto/model/container-ids';
-import { isActive, isTerminal } from '#proto/model/task-state';
+import { containerIdOf } from '#model/base/container-ids';
+import { isActive, isTerminal } from '#model/base/task-state';
 import { connectionOf, isAttachment } from './executor/attachment-executor.ts';
 
 /**

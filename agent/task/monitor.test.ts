@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { durationOfMs, msOfDuration, timestampOfMs } from '#model/base/time';
 import { Task, TaskState, TaskStatus } from '#proto/gen/swarm';
-import { durationOfMs, msOfDuration, timestampOfMs } from '#proto/model/time';
 import { Monitor } from './monitor.ts';
 import type { ContainerView } from './next-step.ts';
 

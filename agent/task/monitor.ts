@@ -5,9 +5,9 @@
 import { type Clock, sleep } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { durationOfMs, msOfDuration, msOfTimestamp } from '#model/base/time';
 import type { Duration } from '#proto/gen/google';
 import { type Task, TaskState, type TaskStatus } from '#proto/gen/swarm';
-import { durationOfMs, msOfDuration, msOfTimestamp } from '#proto/model/time';
 import type { ContainerView } from './next-step.ts';
 
 /** How soon to ask again if the runtime could not confirm that the container runs. */

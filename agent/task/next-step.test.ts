@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { isTerminal, taskStates } from '#model/base/task-state';
 import { TaskState } from '#proto/gen/swarm';
-import { isTerminal, taskStates } from '#proto/model/task-state';
 import type { ContainerView, Step, TaskView } from './next-step.ts';
 import { nextStep } from './next-step.ts';
 

@@ -3,9 +3,10 @@
  * Pure and total. SPEC.md in this directory has the decision table and the invariants; the test
  * checks the code against both.
  */
+
+import { isTerminal } from '#model/base/task-state';
+import type { Reason } from '#model/reasons/sentences';
 import { TaskState } from '#proto/gen/swarm';
-import type { Reason } from '#proto/model/reasons/sentences';
-import { isTerminal } from '#proto/model/task-state';
 
 /** What the runtime knows about the task's container. */
 export type ContainerView =

@@ -1,7 +1,7 @@
 /** Says whose files an anonymous volume has, so that its node can keep them after the task. */
 import type { Origin } from '#machine/volumes/records';
+import { coveringMount } from '#model/volumes/anonymous';
 import type { Task } from '#proto/gen/swarm';
-import { coveringMount } from '#proto/model/volumes/anonymous';
 import { isMeantToEnd } from './surviving-files.ts';
 
 /** Undefined for a job or a one-off task, whose files are not meant to last. */

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { ContainerInfo, ContainerState } from '#machine/runtime/types';
-import { taskIdLabel } from '#proto/model/task-name';
+import { taskIdLabel } from '#model/base/task-name';
 import { runningTasks } from './running-tasks.ts';
 
 function container(state: ContainerState, taskId?: string): ContainerInfo {

@@ -3,7 +3,7 @@ import { type Clock, within } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Runtime } from '#machine/runtime/types';
-import { taskIdLabel } from '#proto/model/task-name';
+import { taskIdLabel } from '#model/base/task-name';
 
 /** The registration waits for the answer, and must not fail because the runtime hangs. */
 const answerMsMax = 1_000;

@@ -1,11 +1,12 @@
 /** Decides whose files a carried volume should have once tasks with other files are gone. Pure. */
+
+import { compareCreation } from '#model/base/creation-order';
+import { isActive, isTerminal } from '#model/base/task-state';
+import { piecesOf } from '#model/files/carried';
+import { isOneOff } from '#model/service/one-off';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
 import { type ContainerSpec, type Task, TaskState, type TaskStatus } from '#proto/gen/swarm';
-import { compareCreation } from '#proto/model/clocks/creation-order';
-import { piecesOf } from '#proto/model/files/carried';
-import { isOneOff } from '#proto/model/one-off';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
-import { isActive, isTerminal } from '#proto/model/task-state';
 
 export interface TaskWithStatus {
   readonly task: Task;

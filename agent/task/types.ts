@@ -4,8 +4,8 @@
  */
 
 import type { ProbeOutcome } from '#machine/containers/prober';
+import type { Reason } from '#model/reasons/sentences';
 import type { Listeners, PortConfig, Task, TaskState } from '#proto/gen/swarm';
-import type { Reason } from '#proto/model/reasons/sentences';
 import type { ContainerView } from './next-step.ts';
 import type { Survivor } from './surviving-files.ts';
 

@@ -5,6 +5,7 @@ import { ShoalError } from '#lib/errors';
 import { countSpentBuffer } from '#lib/memory/collector';
 import { ignoreRejection, Wakeup, withEither } from '#lib/signal';
 import type { ByteLink, PassProgress } from '#machine/volumes/copy/types';
+import { brokenLink } from '#model/volumes/transfer';
 import {
   createTransferFrame,
   createTransferResponse,
@@ -15,7 +16,6 @@ import {
   type TransferResult,
   type TransferStart,
 } from '#proto/gen/shoal';
-import { brokenLink } from '#proto/model/volumes/transfer';
 
 /** Progress is repeated even if it is the same, so that the leader knows that the pass lives. */
 export const progressPeriodMs = 1_000;

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
+import { containerIdOf } from '#model/base/container-ids';
 import { TaskState } from '#proto/gen/swarm';
-import { containerIdOf } from '#proto/model/container-ids';
 import { onNode, taskOf } from './testing/node.ts';
 
 test('adoption: the network of a running container is refused at first → tried again', () =>

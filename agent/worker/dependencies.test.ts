@@ -1,6 +1,7 @@
 /** Tasks with secrets and configs, from the assignment to the container. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { containerIdOf } from '#model/base/container-ids';
 import type { AssignmentChange, Task } from '#proto/gen/swarm';
 import {
   AssignmentChangeAssignmentAction,
@@ -18,7 +19,6 @@ import {
   createTaskStatus,
   TaskState,
 } from '#proto/gen/swarm';
-import { containerIdOf } from '#proto/model/container-ids';
 import { image, Node, taskOf } from './testing/node.ts';
 
 const { UPDATE, REMOVE } = AssignmentChangeAssignmentAction;

@@ -8,13 +8,13 @@ import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { abortable } from '#lib/signal';
 import { type FolderDisk, kindOfFolder, mayChangeKind } from '#machine/volumes/folder-kinds';
+import { deepEqual } from '#model/base/equal';
+import { isTerminal } from '#model/base/task-state';
+import { expandNames, templateContextOf } from '#model/templates/expand';
+import { kindByPaths } from '#model/volumes/folders';
+import { isLocalData } from '#model/volumes/local-data';
+import { normalSource } from '#model/volumes/normal-path';
 import { type Mount, MountType, type NodeDescription, type Task } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { isTerminal } from '#proto/model/task-state';
-import { expandNames, templateContextOf } from '#proto/model/template';
-import { kindByPaths } from '#proto/model/volumes/folders';
-import { isLocalData } from '#proto/model/volumes/local-data';
-import { normalSource } from '#proto/model/volumes/normal-path';
 import type { Runner } from './runner.ts';
 
 /** A program creates its database soon after its start, so the first looks follow each other closely. */

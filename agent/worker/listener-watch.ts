@@ -2,8 +2,8 @@
 import type { Clock } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { deepEqual } from '#model/base/equal';
 import { type Listeners, TaskState } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
 import { listenersMax } from '../task/executor/upstream.ts';
 import type { ContainerTaskExecutor } from '../task/types.ts';
 import type { Runner } from './runner.ts';

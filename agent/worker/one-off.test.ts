@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { containerIdOf } from '#model/base/container-ids';
+import { isTerminal } from '#model/base/task-state';
+import { asUnattended, type OneOff, oneOffLabels, unattendedMsMax } from '#model/service/one-off';
 import { createAnnotations, createRestartPolicy, type Task, TaskState } from '#proto/gen/swarm';
-import { containerIdOf } from '#proto/model/container-ids';
-import { asUnattended, type OneOff, oneOffLabels, unattendedMsMax } from '#proto/model/one-off';
-import { isTerminal } from '#proto/model/task-state';
 import { attachWithinMs } from '../task/executor/one-off-executor.ts';
 import type { OneOffUser } from '../task/executor/one-off-users.ts';
 import { type Node, onNode, taskOf } from './testing/node.ts';

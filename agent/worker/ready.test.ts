@@ -1,8 +1,8 @@
 /** What a node reports about a task with a ready check. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { durationOfMs } from '#model/base/time';
 import { ContainerSpec, HealthConfig, TaskSpec, TaskState } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { image, type Node, onNode, taskOf } from './testing/node.ts';
 
 const notYet = 'not ready: its ready check has not passed yet';

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
+import { containerIdOf } from '#model/base/container-ids';
 import type { Task } from '#proto/gen/swarm';
 import {
   createContainerSpec,
@@ -11,7 +12,6 @@ import {
   RestartPolicyRestartCondition,
   TaskState,
 } from '#proto/gen/swarm';
-import { containerIdOf } from '#proto/model/container-ids';
 import { image, type Node, onNode, taskOf } from './testing/node.ts';
 import { managersWaitMs } from './worker.ts';
 

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { durationOfMs } from '#model/base/time';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { type Node, onNode, taskOf } from './testing/node.ts';
 
 const { RUNNING, SHUTDOWN, STARTING } = TaskState;

@@ -1,7 +1,7 @@
 /** Reports that a task's preparation waits for a stalled disk, so that the leader can move the task. */
 import { type Clock, within } from '#lib/clock';
 import type { NodeDisk } from '#machine/conditions/disk-watch';
-import type { Reason } from '#proto/model/reasons/sentences';
+import type { Reason } from '#model/reasons/sentences';
 
 const lookMs = 2_000;
 

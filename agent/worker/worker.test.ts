@@ -4,6 +4,7 @@ import { ShoalError } from '#lib/errors';
 import { settle } from '#lib/testing/fake-clock';
 import { resolveEndpoint } from '#machine/images/registry-client/endpoint';
 import { rateLimitError } from '#machine/images/registry-client/rate-limits';
+import { containerIdOf } from '#model/base/container-ids';
 import { createDuration } from '#proto/gen/google';
 import type { Task } from '#proto/gen/swarm';
 import {
@@ -12,7 +13,6 @@ import {
   createTaskSpec,
   TaskState,
 } from '#proto/gen/swarm';
-import { containerIdOf } from '#proto/model/container-ids';
 import { ContainerExecutor } from '../task/executor/executor.ts';
 import { describeAssignmentHistories } from './testing/assignment-histories.ts';
 import { image, Node, onNode, taskOf } from './testing/node.ts';

@@ -7,6 +7,8 @@ import { explain } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { abortable } from '#lib/signal';
 import type { NodeTask } from '#machine/network/table-source';
+import { isActive, isTerminal, observedState } from '#model/base/task-state';
+import { carriesFiles } from '#model/files/carried';
 import type { AssignmentsMessage, Config, Secret, Task, TaskStatus } from '#proto/gen/swarm';
 import {
   AssignmentChangeAssignmentAction,
@@ -14,8 +16,6 @@ import {
   createTaskStatus,
   TaskState,
 } from '#proto/gen/swarm';
-import { carriesFiles } from '#proto/model/files/carried';
-import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import type { DependencyStore } from '../secrets/dependency-store.ts';
 import { survivorsOf } from '../task/surviving-files.ts';
 import type { ContainerTaskExecutor, TaskExecutor } from '../task/types.ts';

@@ -11,8 +11,8 @@ import {
   type AnonymousVolumes,
   anonymousVolumeName,
 } from '#machine/volumes/anonymous/anonymous-volumes';
+import { isTerminal } from '#model/base/task-state';
 import { TaskState } from '#proto/gen/swarm';
-import { isTerminal } from '#proto/model/task-state';
 import { originOf } from '../task/origins.ts';
 import { isMeantToEnd } from '../task/surviving-files.ts';
 import type { Runner } from './runner.ts';

@@ -1,6 +1,6 @@
 /** The condition for a stored file that cannot be read. */
 import type { DamagedRecord } from '#lib/disk/record-files';
-import { nodeCondition } from '#proto/model/node/conditions';
+import { nodeCondition } from '#model/node/conditions';
 import type { NodeConditions } from './node-conditions.ts';
 
 export function describeDamage({ path, reason }: DamagedRecord, advice: string): string {

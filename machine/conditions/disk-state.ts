@@ -1,8 +1,8 @@
 /** Decides whether a disk is filling or full, and words the conditions of disks. Pure. */
 import type { DiskProblem } from '#lib/disk/problem';
 import type { DiskSpace } from '#lib/disk/space';
+import { type ConditionType, nodeCondition } from '#model/node/conditions';
 import type { NodeCondition } from '#proto/gen/swarm';
-import { type ConditionType, nodeCondition } from '#proto/model/node/conditions';
 
 export type DiskState = DiskProblem | 'no-inodes' | 'stalled' | Filling;
 /** In these states the disk still takes writes. */

@@ -3,8 +3,8 @@
  * `info`, the log and the events, and reach `node ls` and the scheduler with the node's description.
  */
 import type { Logger } from '#lib/log';
+import { type ConditionType, nodeCondition, unchecked } from '#model/node/conditions';
 import type { NodeCondition, NodeFinding } from '#proto/gen/swarm';
-import { type ConditionType, nodeCondition, unchecked } from '#proto/model/node/conditions';
 
 /** Each condition is part of the node's object in the cluster state, which must stay small. */
 export const conditionsShownMax = 10;

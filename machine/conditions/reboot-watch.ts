@@ -4,8 +4,8 @@ import type { Disk } from '#lib/disk/disk';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
-import { nodeCondition } from '#proto/model/node/conditions';
-import { rebootRequiredFile } from '#proto/model/node/reboot';
+import { nodeCondition } from '#model/node/conditions';
+import { rebootRequiredFile } from '#model/node/reboot';
 import type { NodeConditions } from './node-conditions.ts';
 
 /** Updates come at most daily. */

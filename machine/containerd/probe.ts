@@ -3,7 +3,7 @@
 import { access, constants, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { unlessCode } from '#lib/errors';
-import { capabilityNames } from '#proto/model/kernel/names';
+import { capabilityNames } from '#model/kernel/names';
 import type { HostCapabilities } from '../oci/host-capabilities.ts';
 import { ensureAppArmor, type LoadProfile } from './apparmor.ts';
 import {

@@ -3,9 +3,9 @@
  * complete the settings of one container. Standalone containers and tasks follow the same rules. Pure.
  */
 
+import { fileLogDriver, isRemoteLogDriver } from '#model/logging/log-driver';
+import type { LogOptions } from '#model/logging/option-values';
 import type { GenericResource } from '#proto/gen/swarm';
-import { fileLogDriver, isRemoteLogDriver } from '#proto/model/logging/log-driver';
-import type { LogOptions } from '#proto/model/logging/option-values';
 import { builtInNetworkDefaults, type NetworkDefaults } from '../network/defaults.ts';
 import type { ContainerDns } from '../network/resolver/resolv-conf.ts';
 import type { NodeAccess } from '../runtime/access.ts';

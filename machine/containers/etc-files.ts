@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
-import { hostGateway } from '#proto/model/network';
+import { hostGateway } from '#model/network/network';
 import { hostAddress } from '../network/names.ts';
 import type { MountRequest } from '../runtime/types.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { durationOfMs } from '#model/base/time';
 import { createHealthConfig } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import type { Healthcheck } from '../images/registry-client/image-config.ts';
 import type { HealthCheck, HealthState } from './health.ts';
 import {

@@ -3,10 +3,11 @@
  * Docker, one probe per interval counts. Until the first success there are uncounted probes in
  * between, so that a container that is ready early becomes healthy early.
  */
+
+import { msOfDuration } from '#model/base/time';
+import type { HttpCheck } from '#model/settings/types/container';
 import type { Duration } from '#proto/gen/google';
 import type { HealthConfig } from '#proto/gen/swarm';
-import type { HttpCheck } from '#proto/model/settings/container-values';
-import { msOfDuration } from '#proto/model/time';
 import type { Healthcheck } from '../images/registry-client/image-config.ts';
 import type { HealthReport, ProbeRecord } from '../runtime/health-report.ts';
 import type { HealthRequest } from '../runtime/types.ts';

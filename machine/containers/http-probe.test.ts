@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import { test } from 'node:test';
 import { Limiter } from '#lib/limiter';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
-import { httpCheck } from '#proto/model/settings/container-values';
+import { httpCheck } from '#model/settings/types/container';
 import { FakeRuntime } from '../runtime/testing/fake.ts';
 import { never, requestOf } from '../runtime/testing/runtime-suite.ts';
 import { healthCheckOf, withHttpCheck } from './health.ts';

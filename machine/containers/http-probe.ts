@@ -11,7 +11,7 @@ import { abortable } from '#lib/signal';
 import { shortened } from '#lib/text/printable';
 import { durationText } from '#lib/text/units';
 import { nsPerMs } from '#lib/time-units';
-import type { HttpCheck } from '#proto/model/settings/container-values';
+import type { HttpCheck } from '#model/settings/types/container';
 import type { ExecResult } from '../runtime/types.ts';
 
 /** A body is read up to here, so that the server logs no broken connection. */

@@ -5,7 +5,7 @@
 import { type Clock, within } from '#lib/clock';
 import { unlessMissing } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
-import { signalNumber } from '#proto/model/kernel/signals';
+import { signalNumber } from '#model/kernel/signals';
 import type { Runtime } from '../runtime/types.ts';
 
 /** As in Docker: requests wait no longer for a process that the kernel does not end. */

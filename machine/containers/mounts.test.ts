@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { systemDisk } from '#lib/disk/system-disk';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { templateContextOf } from '#model/templates/expand';
 import type { Mount } from '#proto/gen/swarm';
 import {
   createDriver,
@@ -19,7 +20,6 @@ import {
   MountBindOptionsPropagation,
   MountType,
 } from '#proto/gen/swarm';
-import { templateContextOf } from '#proto/model/template';
 import { FakeRuntime } from '../runtime/testing/fake.ts';
 import { requestOf } from '../runtime/testing/runtime-suite.ts';
 import type { MountRequest } from '../runtime/types.ts';

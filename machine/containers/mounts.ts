@@ -3,6 +3,13 @@ import { isAbsolute, posix } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import { abortable, settleAll } from '#lib/signal';
+import { anonymousSubpathRefusal, rootTargetRefusal, subpathRefusal } from '#model/checks/mount';
+import { settings } from '#model/settings/table';
+import type { TemplateContext } from '#model/templates/expand';
+import { expandTemplate } from '#model/templates/expand';
+import { anonymousPathsMax } from '#model/volumes/anonymous';
+import { containerFilesAdvice, isContainerFilesPath } from '#model/volumes/engine-paths';
+import { namedVolumeMounts, sourceKey } from '#model/volumes/mounts';
 import type { Mount, Task, TaskVolumes } from '#proto/gen/swarm';
 import {
   createDriver,
@@ -11,17 +18,6 @@ import {
   createMountVolumeOptions,
   MountType,
 } from '#proto/gen/swarm';
-import { settings } from '#proto/model/settings/table';
-import type { TemplateContext } from '#proto/model/template';
-import { expandTemplate } from '#proto/model/template';
-import {
-  anonymousSubpathRefusal,
-  rootTargetRefusal,
-  subpathRefusal,
-} from '#proto/model/validate/mount';
-import { anonymousPathsMax } from '#proto/model/volumes/anonymous';
-import { containerFilesAdvice, isContainerFilesPath } from '#proto/model/volumes/engine-paths';
-import { namedVolumeMounts, sourceKey } from '#proto/model/volumes/mounts';
 import type { ImageInfo } from '../images/types.ts';
 import type { MountRequest, Runtime } from '../runtime/types.ts';
 import { anonymousVolumeName } from '../volumes/anonymous/anonymous-volumes.ts';

@@ -7,7 +7,7 @@ import { basename, join } from 'node:path';
 import { type Disk, ownerOnly } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import type { RunCommand } from '#lib/process/command';
-import type { ArchiveEntry, Owner } from '#proto/model/files/archive';
+import type { ArchiveEntry, Owner } from '#model/files/archive';
 import type { MountRequest } from '../runtime/types.ts';
 import { writeEntries } from './write-entries.ts';
 

@@ -1,7 +1,7 @@
 /** Unpacks an archive of carried files at a place that no container can reach yet. */
 import { chmod, lchown, lutimes, mkdir, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ArchiveEntry, Owner } from '#proto/model/files/archive';
+import type { ArchiveEntry, Owner } from '#model/files/archive';
 
 /** `root` must not exist, and becomes the first entry. Entries without an owner get `user`. */
 export async function writeEntries(

@@ -5,10 +5,10 @@
 
 import { isIPv4 } from 'node:net';
 import { blockAround, formatIpBlock, parseIpBlock } from '#lib/ip/ip-block';
+import { isFallback } from '#model/edge/fallback';
+import { isCovered } from '#model/edge/waits';
+import * as values from '#model/settings/types/route-options';
 import { RouteOptions } from '#proto/gen/shoal';
-import { isFallback } from '#proto/model/edge/fallback';
-import * as values from '#proto/model/edge/option-values';
-import { isCovered } from '#proto/model/edge/waits';
 import {
   backendWeightMax,
   type EdgeBackend,

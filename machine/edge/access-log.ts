@@ -14,7 +14,7 @@ function text(variable: string, bytesMax: number): string {
   return `"%[var(txn.${variable}),bytes(0,${bytesMax}),json]"`;
 }
 
-/** `proto/model/edge/access-line.ts` reads them in this order. */
+/** `model/edge/access-line.ts` reads them in this order. */
 const fields = [
   '%[date(0,ms)]',
   text('host', 253),

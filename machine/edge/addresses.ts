@@ -1,7 +1,7 @@
 /** Decides under which hosts the proxy lists a route, and which paths it must refuse there. Pure. */
-import { isProtected } from '#proto/model/edge/options';
-import { isWildcard, wildcardOver } from '#proto/model/edge/route';
-import { isCovered } from '#proto/model/edge/waits';
+import { isProtected } from '#model/edge/options';
+import { isCovered } from '#model/edge/waits';
+import { isWildcard, wildcardOver } from '#model/settings/types/route';
 import type { EdgeRoute } from './types.ts';
 
 export interface Address {

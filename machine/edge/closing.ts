@@ -1,6 +1,6 @@
 /** Closes the protected routes in a worker that could not be brought up to date. */
 
-import { isProtected } from '#proto/model/edge/options';
+import { isProtected } from '#model/edge/options';
 import { addressesOf } from './addresses.ts';
 import type { Command } from './commands.ts';
 import { freshLayout, type Wanted } from './layout.ts';

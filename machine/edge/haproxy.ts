@@ -14,7 +14,7 @@ import { keepHeapTight } from '#lib/memory/collector';
 import { runCommand } from '#lib/process/command';
 import { activityOf } from '#lib/process-identity';
 import type { Random } from '#lib/random';
-import { isFallback } from '#proto/model/edge/fallback';
+import { isFallback } from '#model/edge/fallback';
 import { type Accepted, accept } from './accept.ts';
 import { AccessReader, type AccessReaderDeps } from './access-reader.ts';
 import { noFilterWarning } from './answer-filter.ts';

@@ -3,7 +3,7 @@
  * with the time at which the hold ends, so HAProxy ends it without `shoald`. HAProxy's own queue cannot
  * serve: it refuses a request at once if the backend has no server.
  */
-import { abandonedWait } from '#proto/model/edge/access-line';
+import { abandonedWait } from '#model/edge/access-line';
 import { answer } from './answer.ts';
 import type { Layout } from './layout.ts';
 import {

@@ -1,7 +1,7 @@
 /** Places routes in HAProxy. A route takes a free slot, and maps lead requests to it. */
 
 import { sha256Hex } from '#lib/sha256';
-import { fallbackHosts, isFallback } from '#proto/model/edge/fallback';
+import { fallbackHosts, isFallback } from '#model/edge/fallback';
 import type { Accepted } from './accept.ts';
 import { addressesOf } from './addresses.ts';
 import { optionEntries } from './option-entries.ts';

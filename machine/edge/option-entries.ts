@@ -5,10 +5,10 @@
 
 import { bitsOf, type IpBlock, parseIpBlock } from '#lib/ip/ip-block';
 import { sha256Hex } from '#lib/sha256';
+import { passwordSalt } from '#model/edge/password-digest';
+import { unescapedPath } from '#model/settings/types/route';
+import { burstSeconds, responseHeaders } from '#model/settings/types/route-options';
 import { RouteOptions } from '#proto/gen/shoal';
-import { burstSeconds, responseHeaders } from '#proto/model/edge/option-values';
-import { passwordSalt } from '#proto/model/edge/password-digest';
-import { unescapedPath } from '#proto/model/edge/route';
 import type { EdgeRoute } from './types.ts';
 
 /** A route's entry has a letter for each option. A protection without its entries refuses all. */

@@ -3,7 +3,7 @@
  * route without options runs only the first of them.
  */
 
-import { burstSeconds, responseHeaders } from '#proto/model/edge/option-values';
+import { burstSeconds, responseHeaders } from '#model/settings/types/route-options';
 import { answer } from './answer.ts';
 import { isHeld } from './holds.ts';
 import { cookiesMax } from './login.ts';

@@ -1,7 +1,7 @@
 /** Reads HAProxy's statistics, and turns the counters of a worker into the traffic of routes. */
 
 import { ShoalError } from '#lib/errors';
-import { noCounts, sumOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
+import { noCounts, sumOf, type TrafficCounts } from '#model/edge/traffic-counts';
 import { endlessMark, streamsTable } from './config.ts';
 import { type Layout, parseServerName } from './layout.ts';
 import { isRepeating, slotOf } from './slots.ts';

@@ -1,6 +1,7 @@
 /** What the edge of a node should serve, and the proxy that serves it. */
+
+import type { TrafficCounts } from '#model/edge/traffic-counts';
 import type { RouteOptions, TableHold } from '#proto/gen/shoal';
-import type { TrafficCounts } from '#proto/model/edge/traffic-counts';
 
 export interface EdgeBackend {
   readonly taskId: string;

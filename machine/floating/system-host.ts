@@ -11,7 +11,7 @@ import { unlessMissing } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { receivePackets, sendPackets } from '#lib/linux/sockets';
 import { findPackageManager } from '#lib/process/install';
-import { deepEqual } from '#proto/model/equal';
+import { deepEqual } from '#model/base/equal';
 import type { Kernel } from '../network/kernel/kernel.ts';
 import type { Address } from '../network/kernel/objects.ts';
 import { addressLine } from './config.ts';

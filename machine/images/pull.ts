@@ -10,7 +10,7 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import type { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import { abortable, ignoreRejection } from '#lib/signal';
-import { isWasm } from '#proto/model/platform';
+import { isWasm } from '#model/base/platform';
 import { type BlobWrite, ContentStore } from './content-store.ts';
 import { type Unpack, unpackEarly } from './early-unpack.ts';
 import { targetOf } from './image-store.ts';

@@ -1,7 +1,7 @@
 /** The limits of container logs, together because they depend on each other. */
 import { assert } from '#lib/assert';
 import type { PacerOptions } from '#lib/pacer';
-import { isRemoteLogDriver, type LogSettings } from '#proto/model/logging/log-driver';
+import { isRemoteLogDriver, type LogSettings } from '#model/logging/log-driver';
 import { lineBytesMax } from './line-splitter.ts';
 
 export interface LogLimits {

@@ -11,7 +11,7 @@ import { explain, unlessMissing } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { Pacer } from '#lib/pacer';
 import { Wakeup } from '#lib/signal';
-import { type LogSettings, noLogDriver } from '#proto/model/logging/log-driver';
+import { type LogSettings, noLogDriver } from '#model/logging/log-driver';
 import { Attachments } from '../pipes/attachments.ts';
 import type { PipeEnds } from '../pipes/fifo.ts';
 import { OutputPump } from '../pipes/output-pump.ts';

@@ -9,7 +9,7 @@ import { diskProblemOf } from '#lib/disk/problem';
 import { systemDisk } from '#lib/disk/system-disk';
 import { explain, hasCode } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { removedLogMs } from '#proto/model/logging/removed-log';
+import { removedLogMs } from '#model/logging/removed-log';
 import type { LogCollector } from './log-collector.ts';
 
 const untilFile = 'kept-until';

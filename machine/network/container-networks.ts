@@ -5,8 +5,8 @@
 
 import { ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
+import { type Lack, messagesOf } from '#model/reasons/lacks';
 import type { NodeFinding } from '#proto/gen/swarm';
-import { type Lack, messagesOf } from '#proto/model/reasons/lacks';
 import type { ContainerNetwork, ContainerNetworking } from './attachment/container-networking.ts';
 import { isOnLan } from './attachment/container-networking.ts';
 import { hasOtherBackends, type StoppingTask, waitForDrain } from './attachment/draining.ts';

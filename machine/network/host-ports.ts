@@ -4,7 +4,7 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
-import { TaskError } from '#proto/model/reasons/task';
+import { TaskError } from '#model/reasons/task';
 import { everyIpv6, hostsOverlap } from './host-addresses.ts';
 import type { HostListener } from './listeners.ts';
 import { canonicalIp } from './sandbox/state.ts';

@@ -2,9 +2,9 @@
  * Names and fixed addresses of the gateway network. Link-local addresses are valid on one link
  * only, so all nodes use the same ones.
  */
-import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
-import { ingressAddress } from '#proto/model/mesh/ingress-address';
-import { hardwareAddress } from '#proto/model/network';
+import { gatewayAddress6Of } from '#model/network/gateway-ipv6';
+import { ingressAddress } from '#model/network/ingress-address';
+import { hardwareAddress } from '#model/network/network';
 import type { AddressPair } from './types.ts';
 
 /** The node's end of the link between node and sandbox. */

@@ -10,7 +10,7 @@ import type { RunCommand } from '#lib/process/command';
 import { seededRandom } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { messagesOf } from '#proto/model/reasons/lacks';
+import { messagesOf } from '#model/reasons/lacks';
 import { Presence } from '../containers/standalone/presence.ts';
 import { onNetworks, plainRecord } from '../containers/standalone/testing/records.ts';
 import type { StandaloneRecord } from '../containers/standalone/types.ts';

@@ -1,6 +1,6 @@
 /** Linux capabilities of a container: Docker's default set plus and minus those of the request. */
 import { ShoalError } from '#lib/errors';
-import { capabilityName, capabilityNames, defaultCapabilities } from '#proto/model/kernel/names';
+import { capabilityName, capabilityNames, defaultCapabilities } from '#model/kernel/names';
 import type { HostCapabilities } from './host-capabilities.ts';
 import type { OciCapabilities } from './oci.ts';
 

@@ -5,7 +5,7 @@
  */
 import { ShoalError } from '#lib/errors';
 import { isObject } from '#lib/objects';
-import { isCdiName } from '#proto/model/kernel/devices';
+import { isCdiName } from '#model/kernel/devices';
 import type { SpecEdits } from './edits.ts';
 import type { OciDevice, OciMount } from './oci.ts';
 

@@ -4,8 +4,8 @@
  */
 
 import { ShoalError } from '#lib/errors';
-import { clearsEntrypoint } from '#proto/model/entrypoint';
-import { isWasm } from '#proto/model/platform';
+import { clearsEntrypoint } from '#model/base/entrypoint';
+import { isWasm } from '#model/base/platform';
 import type { ImageDefaults } from '../images/registry-client/image-config.ts';
 import type { ContainerRequest } from '../runtime/types.ts';
 

@@ -3,7 +3,7 @@ import type { BigIntStats } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ShoalError, unlessMissing } from '#lib/errors';
-import type { DeviceMapping } from '#proto/model/kernel/devices';
+import type { DeviceMapping } from '#model/kernel/devices';
 import type { GrantedDevice } from './edits.ts';
 import type { OciDevice } from './oci.ts';
 

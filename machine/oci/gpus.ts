@@ -1,6 +1,6 @@
 /** Decides how a container gets GPUs: as CDI devices, or else from NVIDIA's hook. Pure. */
 import { ShoalError } from '#lib/errors';
-import type { GpuRequest } from '#proto/model/host-access/gpus';
+import type { GpuRequest } from '#model/settings/types/gpus';
 import { type CdiCatalog, describeCatalog } from './cdi.ts';
 import type { SpecEdits } from './edits.ts';
 

@@ -5,7 +5,7 @@
  */
 import { ShoalError } from '#lib/errors';
 import { definedFields } from '#lib/objects';
-import { sysctlOwner, ulimitNames } from '#proto/model/kernel/names';
+import { sysctlOwner, ulimitNames } from '#model/kernel/names';
 import type { ContainerRequest, ResourceRequest, Ulimit } from '../runtime/types.ts';
 import type { HostCapabilities } from './host-capabilities.ts';
 import { hasOwnNamespace } from './namespaces.ts';

@@ -3,7 +3,7 @@ import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { GpuRequest } from '#proto/model/host-access/gpus';
+import type { GpuRequest } from '#model/settings/types/gpus';
 import type { ContainerRequest } from '../runtime/types.ts';
 import { readCdiCatalog } from './cdi.ts';
 import { deviceNumbers } from './device-nodes.ts';

@@ -6,7 +6,7 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
-import { parseDeviceRule } from '#proto/model/kernel/devices';
+import { parseDeviceRule } from '#model/kernel/devices';
 import { peerOf } from '../runtime/access.ts';
 import { currentSourceOf } from '../runtime/mount-source.ts';
 import type { ContainerInfo, ContainerRequest, DiskLimit } from '../runtime/types.ts';

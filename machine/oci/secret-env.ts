@@ -1,6 +1,6 @@
 /** Reads the variables that a container takes from its secret files. */
 import { readFile } from 'node:fs/promises';
-import { refuseLargeSecrets, secretEntries } from '#proto/model/secrets/entries';
+import { refuseLargeSecrets, secretEntries } from '#model/secrets/entries';
 import type { ContainerRequest } from '../runtime/types.ts';
 
 const nameOf = (entry: string): string | undefined => entry.split('=', 1)[0];

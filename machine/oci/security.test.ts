@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { signalNumber } from '#proto/model/kernel/signals';
+import { signalNumber } from '#model/kernel/signals';
 import { withCode } from '../runtime/testing/runtime-suite.ts';
 import { resolveCapabilities } from './capabilities.ts';
 import { initTarget, renderMounts } from './mounts.ts';

@@ -8,7 +8,7 @@ import { posix } from 'node:path';
 import { assert } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { definedFields } from '#lib/objects';
-import { isWasm } from '#proto/model/platform';
+import { isWasm } from '#model/base/platform';
 import type { ImageDefaults } from '../images/registry-client/image-config.ts';
 import type { ContainerRequest } from '../runtime/types.ts';
 import { allCapabilities, renderCapabilities, resolveCapabilities } from './capabilities.ts';

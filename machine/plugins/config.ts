@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import { decodeText } from '#lib/text/text-file';
-import { capabilityName } from '#proto/model/kernel/names';
+import { capabilityName } from '#model/kernel/names';
 import { Fields } from './fields.ts';
 
 export const volumeDriverType = 'docker.volumedriver/1.0';

@@ -1,7 +1,7 @@
 /** The names of plugins. They look like those of images, and always have a tag. */
 import { ShoalError, unlessInvalid } from '#lib/errors';
 import { printable } from '#lib/text/printable';
-import { familiarImageText, parseImageReference } from '#proto/model/image-reference';
+import { familiarImageText, parseImageReference } from '#model/base/image-reference';
 import type { PluginRecord } from './types.ts';
 
 /** The name of a plugin that is installed from `remote` without an alias. */

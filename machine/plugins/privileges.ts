@@ -1,7 +1,7 @@
 /** What a plugin needs of its node: the user must grant it, and the swarm's policy must allow it. */
 import { ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
-import type { Permission } from '#proto/model/settings/table';
+import type { Permission } from '#model/settings/table';
 import type { PluginConfig } from './config.ts';
 import { type Override, settingsOf } from './settings.ts';
 

@@ -3,8 +3,8 @@
  * fully isolated. Devices and other containers are looked up at each start.
  */
 import { posix } from 'node:path';
-import type { GpuRequest } from '#proto/model/host-access/gpus';
-import type { DeviceMapping } from '#proto/model/kernel/devices';
+import type { DeviceMapping } from '#model/kernel/devices';
+import type { GpuRequest } from '#model/settings/types/gpus';
 
 export type NamespaceKind = 'pid' | 'ipc' | 'uts' | 'cgroup' | 'network';
 

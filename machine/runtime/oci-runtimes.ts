@@ -1,6 +1,7 @@
 /** The programs that run containers, such as runc and crun. Only a node's settings name one. */
+
+import { plainRuntime } from '#model/service/runtimes';
 import type { NodeRuntime } from '#proto/gen/swarm';
-import { plainRuntime } from '#proto/model/runtimes';
 
 export interface ConfiguredRuntime {
   readonly name: string;

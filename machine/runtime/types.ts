@@ -5,9 +5,9 @@
 
 import type { FileHandle } from 'node:fs/promises';
 import type { Duplex } from 'node:stream';
+import type { LogSettings } from '#model/logging/log-driver';
+import type { HttpCheck } from '#model/settings/types/container';
 import type { Driver } from '#proto/gen/swarm';
-import type { LogSettings } from '#proto/model/logging/log-driver';
-import type { HttpCheck } from '#proto/model/settings/container-values';
 import type { ImageContent } from '../images/content/types.ts';
 import type { Healthcheck } from '../images/registry-client/image-config.ts';
 import type { CommitRequest, ImageInfo, Images } from '../images/types.ts';

@@ -5,7 +5,7 @@
 import { dirname, join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { writeDurable } from '#lib/disk/durable';
-import { dockerRoot } from '#proto/model/volumes/engine-paths';
+import { dockerRoot } from '#model/volumes/engine-paths';
 import type { MountRequest } from '../runtime/types.ts';
 import type { VolumeLinks } from './links.ts';
 import { dockerVolumes, type NodePaths, normalizePath, resolveNodePath } from './node-paths.ts';

@@ -1,8 +1,8 @@
 /**
  * The file system of a volume with options: how mount(8) gets it, and what its answers mean. Pure.
  */
-import { hasFileSystem, type VolumeOptions } from '#proto/model/validate/volume-options';
-import { withoutUrlPasswords } from '#proto/model/volumes/passwords';
+import { hasFileSystem, type VolumeOptions } from '#model/volumes/driver-options';
+import { withoutUrlPasswords } from '#model/volumes/passwords';
 
 export interface FileSystem {
   readonly type: string;

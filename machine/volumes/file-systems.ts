@@ -8,7 +8,7 @@ import { join, relative } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { explain, ShoalError, unlessMissing } from '#lib/errors';
 import type { RunCommand } from '#lib/process/command';
-import type { VolumeOptions } from '#proto/model/validate/volume-options';
+import type { VolumeOptions } from '#model/volumes/driver-options';
 import {
   type ContainingMount,
   type FileSystem,

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { KeyedMutex } from '#lib/keyed-mutex';
-import { hasFileSystem } from '#proto/model/validate/volume-options';
+import { hasFileSystem } from '#model/volumes/driver-options';
 import { fillInPlace, moveContent, syncFilling } from './fill-in-place.ts';
 import type { Volume } from './records.ts';
 

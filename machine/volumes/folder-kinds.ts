@@ -5,13 +5,13 @@
 import { posix } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { hasCode } from '#lib/errors';
-import { type FolderKind, kindByPaths } from '#proto/model/volumes/folders';
+import { type FolderKind, kindByPaths } from '#model/volumes/folders';
 import {
   type BindPaths,
   isConfigurationFile,
   isDataName,
   roleOfBind,
-} from '#proto/model/volumes/path-roles';
+} from '#model/volumes/path-roles';
 import { mountContaining, mountsIn } from './file-system.ts';
 import { normalizePath } from './node-paths.ts';
 

@@ -3,7 +3,7 @@
  * counterparts on this node.
  */
 import { posix } from 'node:path';
-import { dockerRoot } from '#proto/model/volumes/engine-paths';
+import { dockerRoot } from '#model/volumes/engine-paths';
 
 export interface NodePaths {
   /** The socket of this node's own API; empty if it has none. */

@@ -10,9 +10,9 @@ import { explain, unlessMissing } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { isObject, tryParseJson } from '#lib/objects';
 import { printable } from '#lib/text/printable';
+import { nodeCondition } from '#model/node/conditions';
+import { anonymousLabel } from '#model/volumes/report';
 import type { NodeCondition } from '#proto/gen/swarm';
-import { nodeCondition } from '#proto/model/node/conditions';
-import { anonymousLabel } from '#proto/model/volumes/report';
 
 type Texts = Readonly<Record<string, string>>;
 

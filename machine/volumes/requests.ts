@@ -1,7 +1,7 @@
 /** What callers ask of the local volumes, and the requests that a volume refuses. Pure. */
 import { ShoalError } from '#lib/errors';
-import { deepEqual } from '#proto/model/equal';
-import { type VolumeOptions, volumeOptionsProblem } from '#proto/model/validate/volume-options';
+import { deepEqual } from '#model/base/equal';
+import { type VolumeOptions, volumeOptionsProblem } from '#model/volumes/driver-options';
 import { namePattern, type Volume } from './records.ts';
 
 export interface VolumeRequest extends Pick<Volume, 'name' | 'labels' | 'options' | 'origin'> {

@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { ShoalError } from '#lib/errors';
+import { taskIdLabel } from '#model/base/task-name';
 import {
   ContainerSpec,
   Mount,
@@ -16,7 +17,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { taskIdLabel } from '#proto/model/task-name';
 import { archiveOf, type Entry, inChunks, never, withBench } from './testing/archive-bench.ts';
 import { VolumeArchives } from './volume-archives.ts';
 

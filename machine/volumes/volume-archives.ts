@@ -2,8 +2,8 @@
 
 import { readdir } from 'node:fs/promises';
 import { ShoalError } from '#lib/errors';
+import { refusedAs } from '#model/reasons/refusals';
 import type { Task } from '#proto/gen/swarm';
-import { refusedAs } from '#proto/model/reasons/refusals';
 import type { ContainerInfo, Runtime } from '../runtime/types.ts';
 import { workspacePrefix } from './archive/replacement.ts';
 import { noteSockets, removeDevices } from './archive/special-files.ts';

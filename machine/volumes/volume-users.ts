@@ -1,7 +1,8 @@
 /** Finds out which containers and tasks of this node use a volume. */
+
+import { taskIdLabel } from '#model/base/task-name';
+import { isActive, isTerminal, observedState } from '#model/base/task-state';
 import { MountType, type Task } from '#proto/gen/swarm';
-import { taskIdLabel } from '#proto/model/task-name';
-import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import type { ContainerInfo } from '../runtime/types.ts';
 
 export function containersWith(

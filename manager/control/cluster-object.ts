@@ -1,12 +1,12 @@
 /** Creates the cluster object of a new swarm. */
 
-import { Cluster, type ClusterSpec, type EncryptionKey, type RootCA } from '#proto/gen/swarm';
+import { validateClusterSpec, validateDataPathPort } from '#model/checks/cluster';
 import {
   clusterSpecWithDefaults,
   defaultAddressPools,
   defaultSubnetSize,
-} from '#proto/model/cluster-defaults';
-import { validateClusterSpec, validateDataPathPort } from '#proto/model/validate/cluster';
+} from '#model/cluster/defaults';
+import { Cluster, type ClusterSpec, type EncryptionKey, type RootCA } from '#proto/gen/swarm';
 import { refuseAlertsOfNewSwarm } from './alerts/checks.ts';
 import { refuseBadAcmeRoots } from './data/certificate-checks.ts';
 import { refuseFloatingOfNewSwarm } from './floating.ts';

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { must } from '#lib/assert';
+import { dispatcherConfigOf, formerHeartbeatMs } from '#model/cluster/heartbeat';
+import { managerSubsystem } from '#model/cluster/unlock-key';
 import {
   Annotations,
   CAConfig,
@@ -14,8 +16,6 @@ import {
   RootCA,
   UpdateClusterRequest,
 } from '#proto/gen/swarm';
-import { dispatcherConfigOf, formerHeartbeatMs } from '#proto/model/heartbeat';
-import { managerSubsystem } from '#proto/model/unlock-key';
 import { newCluster } from './cluster-object.ts';
 import { addCluster, context, createFixture, errorWith, type Fixture } from './testing/fixture.ts';
 

@@ -1,6 +1,16 @@
 /** The cluster object: settings, root certificate, join tokens and autolock. */
 
 import { ShoalError } from '#lib/errors';
+import { refuseOutwardSettings } from '#manager/model/rehearsal/settings';
+import { deepEqual } from '#model/base/equal';
+import { validateClusterSpec } from '#model/checks/cluster';
+import {
+  dispatcherConfigOf,
+  formerHeartbeatAfter,
+  heartbeatSettingMs,
+  requestedDispatcherConfig,
+} from '#model/cluster/heartbeat';
+import { managerSubsystem } from '#model/cluster/unlock-key';
 import {
   CAConfig,
   type Cluster,
@@ -8,16 +18,6 @@ import {
   type KeyRotation,
   type UpdateClusterRequest,
 } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import {
-  dispatcherConfigOf,
-  formerHeartbeatAfter,
-  heartbeatSettingMs,
-  requestedDispatcherConfig,
-} from '#proto/model/heartbeat';
-import { refuseOutwardSettings } from '#proto/model/rehearsal/settings';
-import { managerSubsystem } from '#proto/model/unlock-key';
-import { validateClusterSpec } from '#proto/model/validate/cluster';
 import { refuseBadAlertSettings } from './alerts/checks.ts';
 import { refuseBadDashboardSettings } from './dashboard.ts';
 import { refuseBadAcmeSettings } from './data/certificate-checks.ts';

@@ -6,9 +6,9 @@
 import { Issuers } from '#lib/oidc/issuers';
 import type { Service } from '#lib/rpc/service';
 import type { CallContext } from '#lib/rpc/types';
+import { refuseOutwardCall } from '#manager/model/rehearsal/calls';
 import { actingAs } from '#manager/state/store/types';
 import { ControlService } from '#proto/gen/swarm';
-import { refuseOutwardCall } from '#proto/model/rehearsal/calls';
 import { actorOf } from './actor.ts';
 import { alertHandlers } from './alerts/handlers.ts';
 import { auditHandlers } from './audit.ts';

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { serverCertificate } from '#lib/tls/testing/server-certificate';
+import { dashboardIn } from '#model/dashboard/site';
 import {
   Annotations,
   CreateSecretRequest,
@@ -13,7 +14,6 @@ import {
   type ServiceSpec,
   UpdateClusterRequest,
 } from '#proto/gen/swarm';
-import { dashboardIn } from '#proto/model/dashboard/site';
 import { addCluster, context, createFixture, serviceSpec } from './testing/fixture.ts';
 
 const host = 'shoal.example.com';

@@ -4,15 +4,15 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { dashboardIn, dashboardOf } from '#model/dashboard/site';
+import { routesOf } from '#model/edge/routes';
+import { secretCertificate } from '#model/edge/secret-certificate';
+import { invalidLabel } from '#model/settings/read';
+import { settings } from '#model/settings/table';
+import type { DashboardAddress } from '#model/settings/types/dashboard-address';
+import { wildcardOver } from '#model/settings/types/route';
 import { type ClusterSpec, PortConfigProtocol, type ServiceSpec } from '#proto/gen/swarm';
-import type { DashboardAddress } from '#proto/model/dashboard/address';
-import { dashboardIn, dashboardOf } from '#proto/model/dashboard/site';
-import { wildcardOver } from '#proto/model/edge/route';
-import { routesOf } from '#proto/model/edge/routes';
-import { secretCertificate } from '#proto/model/edge/secret-certificate';
-import { deepEqual } from '#proto/model/equal';
-import { invalidLabel } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
 import { validityProblem } from './data/certificate-checks.ts';
 import { restorableSpecOf } from './service/routes.ts';
 

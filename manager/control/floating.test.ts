@@ -7,6 +7,8 @@ import { judgeFloating } from '#manager/health/problems/floating';
 import { changeNode } from '#manager/health/problems/testing/watch';
 import { doubtMs } from '#manager/traffic/edge/floating/decide';
 import { AddressMover } from '#manager/traffic/edge/floating/mover';
+import { floatingOf, floatingRowOf } from '#model/edge/floating';
+import { ownLevel } from '#model/levels/table';
 import {
   Annotations,
   CreateServiceRequest,
@@ -24,8 +26,6 @@ import {
   TaskStatus,
   UpdateClusterRequest,
 } from '#proto/gen/swarm';
-import { floatingOf, floatingRowOf } from '#proto/model/edge/floating';
-import { ownLevel } from '#proto/model/levels/table';
 import { floatingStatusOf } from './floating.ts';
 import { planOneOffTask } from './one-off.ts';
 import { addCluster, addNode, context, createFixture, serviceSpec } from './testing/fixture.ts';

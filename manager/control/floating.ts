@@ -3,6 +3,13 @@ import { ShoalError } from '#lib/errors';
 import { parseSubnet } from '#lib/ip/ip-address';
 import { formatIp } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { servesRoutes } from '#model/edge/edge-settings';
+import { exclusionOf, floatingOf, floatingPolicyOf } from '#model/edge/floating';
+import { gatewayRangeOf } from '#model/network/gateway-range';
+import { addressesOfNode } from '#model/network/machine-addresses';
+import { hostnameOf } from '#model/node/basics';
+import { isLastResort, unfitnessOf } from '#model/node/fitness';
 import {
   type Cluster,
   type ClusterSpec,
@@ -10,13 +17,6 @@ import {
   type Node,
   NodeStatusState,
 } from '#proto/gen/swarm';
-import { servesRoutes } from '#proto/model/edge/edge-settings';
-import { exclusionOf, floatingOf, floatingPolicyOf } from '#proto/model/edge/floating';
-import { deepEqual } from '#proto/model/equal';
-import { gatewayRangeOf } from '#proto/model/mesh/gateway-range';
-import { addressesOfNode } from '#proto/model/node/addresses';
-import { hostnameOf } from '#proto/model/node/basics';
-import { isLastResort, unfitnessOf } from '#proto/model/node/fitness';
 
 const what = 'the swarm cannot have a floating address';
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { predefinedLabel } from '#model/network/network';
 import {
   Annotations,
   ContainerSpec,
@@ -28,7 +29,6 @@ import {
   TaskStatus,
   UpdateServiceRequest,
 } from '#proto/gen/swarm';
-import { predefinedLabel } from '#proto/model/network';
 import {
   addNode,
   context,

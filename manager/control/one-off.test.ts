@@ -7,6 +7,10 @@ import { started } from '#manager/data/volumes/testing/checks';
 import { fullReconcilePeriodMs } from '#manager/state/loop/leader-loop';
 import { unplacedOneOffMsMax } from '#manager/tasks/orchestrator/reaper/plan';
 import { DataCluster, type Settings } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
+import { taskForCommand } from '#model/backups/command';
+import { observedState } from '#model/base/task-state';
+import { ownLevel } from '#model/levels/table';
+import { expandTemplates, templateContextOf } from '#model/templates/expand';
 import {
   Annotations,
   ContainerSpec,
@@ -44,10 +48,6 @@ import {
   TaskStatus,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { taskForCommand } from '#proto/model/backups/command';
-import { ownLevel } from '#proto/model/levels/table';
-import { observedState } from '#proto/model/task-state';
-import { expandTemplates, templateContextOf } from '#proto/model/template';
 import { oneOffTasksPerServiceMax, planOneOffTask } from './one-off.ts';
 import { context, createFixture, errorWith, serviceSpec } from './testing/fixture.ts';
 

@@ -5,6 +5,13 @@ import type { ReadTx } from '#manager/state/store/types';
 import { withNewestData } from '#manager/tasks/one-off/newest-data';
 import { placeOfRun } from '#manager/tasks/one-off/place';
 import { debugSpecOf, runSpecOf } from '#manager/tasks/one-off/specs';
+import { newTaskId } from '#model/base/container-ids';
+import { taskName } from '#model/base/task-name';
+import { isActive, isTerminal, observedState } from '#model/base/task-state';
+import { timestampOfMs } from '#model/base/time';
+import { validateContainer } from '#model/checks/container';
+import { withCurrentLogin } from '#model/images/login';
+import { isOneOff, oneOffLabels, provenSpecOf } from '#model/service/one-off';
 import {
   Annotations,
   type CreateOneOffTaskRequest,
@@ -14,13 +21,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { newTaskId } from '#proto/model/container-ids';
-import { withCurrentLogin } from '#proto/model/images/login';
-import { isOneOff, oneOffLabels, provenSpecOf } from '#proto/model/one-off';
-import { taskName } from '#proto/model/task-name';
-import { isActive, isTerminal, observedState } from '#proto/model/task-state';
-import { timestampOfMs } from '#proto/model/time';
-import { validateContainer } from '#proto/model/validate/container';
 import { redactTask } from './redact.ts';
 import { requireId, requireStored } from './request.ts';
 import { refuseInDocker } from './takeover/refusals.ts';

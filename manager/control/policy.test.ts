@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { must } from '#lib/assert';
+import { allowedIn } from '#model/host-access/policy';
+import type { Labels } from '#model/settings/table';
 import {
   Annotations,
   ClusterSpec,
@@ -12,8 +14,6 @@ import {
   UpdateServiceRequest,
   UpdateServiceRequestRollback,
 } from '#proto/gen/swarm';
-import { allowedIn } from '#proto/model/host-access/policy';
-import type { Labels } from '#proto/model/settings/table';
 import {
   addCluster,
   context,

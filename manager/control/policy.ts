@@ -1,10 +1,10 @@
 /** Holds services to the cluster's policy for host access. */
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { allowedIn, neededBy, policyObjection } from '#model/host-access/policy';
+import { settingsOn } from '#model/settings/table';
+import { makesSameContainer } from '#model/updates/container-identity';
 import type { ClusterSpec, ServiceSpec } from '#proto/gen/swarm';
-import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
-import { makesSameContainer } from '#proto/model/revision/container-identity';
-import { settingsOn } from '#proto/model/settings/table';
 
 /**
  * After a permission was withdrawn, a service can still be changed in ways that keep the containers

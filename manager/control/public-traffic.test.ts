@@ -4,8 +4,8 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { judgeClearText } from '#manager/health/problems/clear-text';
 import { makeNode, type NodeInit } from '#manager/tasks/scheduler/testing/objects';
+import { publicTrafficOf } from '#model/network/public-traffic';
 import { NodeRole, NodeStatusState, TakeoverGroup, UpdateClusterRequest } from '#proto/gen/swarm';
-import { publicTrafficOf } from '#proto/model/mesh/public-traffic';
 import { addCluster, context, createFixture, errorWith } from './testing/fixture.ts';
 
 /** A swarm that version 0.6.0 has made: m1 and w1 are private, and w2 is public. */

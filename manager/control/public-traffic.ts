@@ -1,16 +1,12 @@
 /** Checks that the public paths carry WireGuard, before running services begin to depend on that. */
 import { isShoalError, refusal, ShoalError } from '#lib/errors';
+import { isFormerEntry } from '#manager/nodes/membership/former-entry';
 import { listed } from '#manager/traffic/edge/publication';
+import { requireOfManagers } from '#model/checks/levels/managers';
+import { publicPathEnds, publicTrafficOf, whyCannotEncrypt } from '#model/network/public-traffic';
+import { wireguardPort } from '#model/network/tunnel-ports';
+import { hostnameOf, isDown } from '#model/node/basics';
 import type { Cluster, Node } from '#proto/gen/swarm';
-import { requireOfManagers } from '#proto/model/levels/managers';
-import {
-  publicPathEnds,
-  publicTrafficOf,
-  whyCannotEncrypt,
-} from '#proto/model/mesh/public-traffic';
-import { wireguardPort } from '#proto/model/mesh/tunnel-ports';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { isFormerEntry } from '#proto/model/node/former-entry';
 import type { ControlDeps } from './types.ts';
 
 /** A node probes for 8 s, and the client waits 20 s for the answer. */

@@ -3,6 +3,7 @@
  * what they never got, so updates keep the stored values.
  */
 
+import { isSecretKind } from '#model/stored/kinds';
 import type {
   Cluster,
   ClusterSpec,
@@ -13,7 +14,6 @@ import type {
   Task,
   TaskSpec,
 } from '#proto/gen/swarm';
-import { isSecretKind } from '#proto/model/stored/kinds';
 
 const nothing = new Uint8Array(0);
 

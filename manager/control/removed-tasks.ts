@@ -4,8 +4,8 @@
  */
 import type { Clock } from '#lib/clock';
 import type { Commit } from '#manager/state/store/types';
+import { removedLogMs } from '#model/logging/removed-log';
 import type { Task } from '#proto/gen/swarm';
-import { removedLogMs } from '#proto/model/logging/removed-log';
 
 /** A task takes a few KiB. */
 const tasksMax = 10_000;

@@ -1,8 +1,12 @@
 /** Answers `shoal route ls` and `shoal route ca`. */
+
+import {
+  ensureRouteAuthority,
+  renewRouteAuthority,
+} from '#manager/traffic/certificates/route-authority';
 import { listRoutes } from '#manager/traffic/edge/route-status';
-import { routeAuthorityOf } from '#proto/model/edge/certificates';
-import { ensureRouteAuthority, renewRouteAuthority } from '#proto/model/edge/route-authority';
-import { systemActor } from '#proto/model/events/actor';
+import { routeAuthorityOf } from '#model/edge/certificates';
+import { systemActor } from '#model/events/actor';
 import { statusOf } from './service/status.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 

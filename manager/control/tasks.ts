@@ -2,10 +2,10 @@
 
 import { slices } from '#lib/slices';
 import type { ReadTx } from '#manager/state/store/types';
+import { taskName } from '#model/base/task-name';
+import { isOneOff, oneOffRuntime } from '#model/service/one-off';
+import { matchesSpec } from '#model/updates/revision';
 import { type ListTasksRequestFilters, ReleaseStatusState, type Task } from '#proto/gen/swarm';
-import { isOneOff, oneOffRuntime } from '#proto/model/one-off';
-import { matchesSpec } from '#proto/model/revision/revision';
-import { taskName } from '#proto/model/task-name';
 import { emptyOrIncludes, emptyOrSome, matchesFilters } from './filters.ts';
 import { redactTask } from './redact.ts';
 import type { RemovedTasks } from './removed-tasks.ts';

@@ -16,6 +16,7 @@ import type { DeploymentLogs } from '#manager/state/history/logs/keeper';
 import type { ReadTx, Store } from '#manager/state/store/types';
 import type { ImageBackups } from '#manager/tasks/images/spare-keeper';
 import type { EdgeObservations } from '#manager/traffic/edge/route-status';
+import type { Verifier } from '#model/images/signatures';
 import type { AgentService } from '#proto/gen/shoal';
 import type {
   CAConfig,
@@ -27,7 +28,6 @@ import type {
   Service,
   TaskMove,
 } from '#proto/gen/swarm';
-import type { Verifier } from '#proto/model/images/signatures';
 
 /** A manager in the Raft group. */
 export interface GroupMember {

@@ -1418,7 +1418,7 @@ export interface WatchTablesRequest {
   readonly lacks: readonly string[];
   /** Networks whose tables the caller has already. Those that it no longer needs are sent as `gone`. */
   readonly known: readonly string[];
-  /** Digests of known tables, by network id; see `proto/model/table-digests.ts`. The leader may answer each with a patch instead of the whole table. */
+  /** Digests of known tables, by network id; see `model/network/table-digests.ts`. The leader may answer each with a patch instead of the whole table. */
   readonly digests: Readonly<Record<string, Uint8Array>>;
 }
 export declare const WatchTablesRequest: MessageType<WatchTablesRequest>;
@@ -1685,7 +1685,7 @@ export declare function writeRouteOptions(message: RouteOptions, writer: Writer)
 
 export interface PasswordDigest {
   readonly name: string;
-  /** See `proto/model/edge/password-digest.ts`. Useless without `EdgeSettings.users_key`. */
+  /** See `model/edge/password-digest.ts`. Useless without `EdgeSettings.users_key`. */
   readonly digest: string;
 }
 export declare const PasswordDigest: MessageType<PasswordDigest>;

@@ -1844,7 +1844,7 @@ export interface NodeDescription {
   readonly hostNetworks: readonly string[];
   /** Absent unless the node's row in the gateway table has floating addresses. */
   readonly floating: FloatingReport | undefined;
-  /** What the node's version can do, see `proto/model/levels/table.ts`. Zero for Docker Engines. */
+  /** What the node's version can do, see `model/levels/table.ts`. Zero for Docker Engines. */
   readonly level: number;
 }
 export declare const NodeDescription: MessageType<NodeDescription>;
@@ -1985,7 +1985,7 @@ export declare function writeNodeCondition(message: NodeCondition, writer: Write
 
 /** A condition or a lack of a node, for programs. */
 export interface NodeFinding {
-  /** The type of a condition, or a code of `proto/model/reasons/lacks.ts`. Readers accept codes that they do not know. */
+  /** The type of a condition, or a code of `model/reasons/lacks.ts`. Readers accept codes that they do not know. */
   readonly code: string;
   /** What it is about, such as a port or the chain of a firewall. */
   readonly subject: string;
@@ -2121,7 +2121,7 @@ export declare function writeTaskStatus(message: TaskStatus, writer: Writer): Wr
 
 /** Shoal only. Why a task waits or has failed. */
 export interface TaskReason {
-  /** One of those in proto/model/reasons/sentences.ts. */
+  /** One of those in model/reasons/sentences.ts. */
   readonly code: string;
   /** The name of the awaited service. */
   readonly service: string;
@@ -4509,7 +4509,7 @@ export declare function createNode(init?: Partial<Node>): Node;
 export declare function readNode(reader: Reader, end: number): Node;
 export declare function writeNode(message: Node, writer: Writer): Writer;
 
-/** How a node compares with the others. See `proto/model/node/fitness.ts`. */
+/** How a node compares with the others. See `model/node/fitness.ts`. */
 export interface NodeFitness {
   /** The codes of the lasting faults that another node does not have, the worst first. */
   readonly faults: readonly string[];
@@ -4585,7 +4585,7 @@ export declare function createService(init?: Partial<Service>): Service;
 export declare function readService(reader: Reader, end: number): Service;
 export declare function writeService(message: Service, writer: Writer): Writer;
 
-/** Shoal only. See `proto/model/edge/upstreams.ts`. */
+/** Shoal only. See `model/edge/upstreams.ts`. */
 export interface UpstreamStatus {
   /** The names of the routed services that depend on this one. */
   readonly fronts: readonly string[];
@@ -6527,7 +6527,7 @@ export interface StoreTransaction {
   /** The version of the transaction, which becomes the `meta.version` of every object that it creates or updates. */
   readonly version: number;
   readonly actions: readonly StoreAction[];
-  /** Who made it; see proto/model/events/actor.ts. Empty from older leaders. */
+  /** Who made it; see model/events/actor.ts. Empty from older leaders. */
   readonly actor: string;
   /** The leader's time, in milliseconds since 1970. Zero from older leaders. */
   readonly timeMs: number;
@@ -6673,7 +6673,7 @@ export interface RoleChange {
   /** Absent for the first known owner. */
   readonly from: RoleOwner | undefined;
   readonly to: RoleOwner | undefined;
-  /** A code of `proto/model/events/role-changes.ts`, and the same in words. */
+  /** A code of `model/events/role-changes.ts`, and the same in words. */
   readonly reason: string;
   readonly message: string;
   /** The number of changes so far, by reason. */

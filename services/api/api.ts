@@ -8,7 +8,7 @@ import type { Clock } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import type { Caller } from '#proto/model/access/callers';
+import type { Caller } from '#model/access/callers';
 import { withClaim } from './access/claims.ts';
 import { SignInKeeper } from './access/sign-in/keeper.ts';
 import type { NetworkApi, NetworkApiDeps } from './access/tls/network-api.ts';

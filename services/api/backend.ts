@@ -30,6 +30,7 @@ import type { VolumeArchives } from '#machine/volumes/volume-archives';
 import type { LocalVolumes } from '#machine/volumes/volumes';
 import type { EventLog } from '#manager/state/events/event-log';
 import type { Commit, Store } from '#manager/state/store/types';
+import type { CodedWarning } from '#model/reasons/lacks';
 import type {
   AgentService,
   ImageLocation,
@@ -38,7 +39,6 @@ import type {
   VerificationsResponse,
 } from '#proto/gen/shoal';
 import type { Cluster, ControlService, Task } from '#proto/gen/swarm';
-import type { CodedWarning } from '#proto/model/reasons/lacks';
 import type { Archive } from './archive/types.ts';
 import type { TargetRestore } from './target-restore.ts';
 

@@ -3,7 +3,7 @@
  * daemon's message.
  */
 import { messageOf } from '#lib/errors';
-import { isRefusedAs } from '#proto/model/reasons/refusals';
+import { isRefusedAs } from '#model/reasons/refusals';
 
 /** The `User-Agent` of Shoal's own clients. Others get tasks and services in Docker's terms. */
 export const ownUserAgent = 'Shoal-Client';

@@ -5,7 +5,7 @@ import { type Duplex, Readable, type Writable } from 'node:stream';
 import { text as textOf } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { type Clock, pause, within } from '#lib/clock';
-import { refusedHeader } from '#proto/model/reasons/refusals';
+import { refusedHeader } from '#model/reasons/refusals';
 import { Api, apiError, type CallOptions, ownUserAgent, pathOf } from './api.ts';
 import type { Endpoint } from './contexts.ts';
 import { connectionError, dialerOf } from './dial.ts';

@@ -1,5 +1,5 @@
 /** Repeats a change that has lost the race with another change of the same object. */
-import { isRefusedAs } from '#proto/model/reasons/refusals';
+import { isRefusedAs } from '#model/reasons/refusals';
 
 const attemptsMax = 5;
 

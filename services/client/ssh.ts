@@ -2,7 +2,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import { claimHeader, claimText } from '#proto/model/events/actor';
+import { claimHeader, claimText } from '#model/events/actor';
 
 /** The last lines of ssh say why it failed. */
 const errorCharsMax = 2_000;

@@ -1,5 +1,5 @@
 /** Reads and merges Compose files. Pure: files are text, everything else comes from `Outside`. */
-import { ownerIn } from '#proto/model/files/owner';
+import { ownerIn } from '#model/files/owner';
 import { assemble } from './assembly/assemble.ts';
 import { documentsOf } from './assembly/sections.ts';
 import { projectBudget } from './document/budget.ts';

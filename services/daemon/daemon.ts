@@ -38,9 +38,9 @@ import { endResolverProcess, resolverFiles } from '#machine/network/resolver/pro
 import { resolverOnHost } from '#machine/network/resolver/process/placement';
 import type { NetworkAttachments } from '#machine/network/table-source';
 import { logCopiesIn } from '#manager/state/history/logs/copies';
+import { messagesOf } from '#model/reasons/lacks';
+import { stopGraceMs } from '#model/service/defaults';
 import type { AgentService, VerificationsResponse } from '#proto/gen/shoal';
-import { messagesOf } from '#proto/model/reasons/lacks';
-import { stopGraceMs } from '#proto/model/spec-defaults';
 import { ApiServer } from '#services/api/api';
 import type { Backend, EngineInfo, VolumeInfo } from '#services/api/backend';
 import { serveNodeEvents } from '#services/api/events/node-calls';

@@ -1,6 +1,6 @@
 /** What the caller of the library provides: the daemon, the time, and a receiver of progress. */
 
-import type { VersionName } from '#proto/model/revision/deployment';
+import type { VersionName } from '#model/updates/deployment';
 import type { DeploymentJson } from '#services/api-types/deployments';
 import type { Api } from '#services/client/api';
 import type { Time } from '#services/client/wait';

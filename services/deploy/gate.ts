@@ -4,8 +4,8 @@ import { addCount } from '#lib/collections';
 import { sha256Hex } from '#lib/sha256';
 import { visible } from '#lib/text/visible';
 import { warningText } from '#lib/text/warning';
-import { type Finding, type Harm, isHarmful } from '#proto/model/findings/finding';
-import { lastingPrefix } from '#proto/model/revision/deployment';
+import { type Finding, type Harm, isHarmful } from '#model/base/finding';
+import { lastingPrefix } from '#model/updates/deployment';
 
 export interface GateContext {
   note(text: string): void;

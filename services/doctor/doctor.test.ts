@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'node:test';
 import { probeBareNode } from '#machine/network/probe/testing/probed-node';
-import { otherLack } from '#proto/model/reasons/lacks';
+import { otherLack } from '#model/reasons/lacks';
 import { describeLack } from './checks/machine.ts';
 import { parseListeners } from './read/listeners.ts';
 import { reach, reachPeers, reachRegistries } from './read/reach.ts';

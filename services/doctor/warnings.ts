@@ -1,6 +1,6 @@
 /** The codes of the daemon's warnings. */
 
-import { type CodedWarning, otherLack } from '#proto/model/reasons/lacks';
+import { type CodedWarning, otherLack } from '#model/reasons/lacks';
 import type { DaemonInfo } from './types.ts';
 
 /** Each warning once, although the API has those of the swarm in two lists. */

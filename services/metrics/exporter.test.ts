@@ -10,6 +10,9 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import { newCounters } from '#machine/network/resolver/types';
 import type { RaftStatus } from '#manager/state/raft/types';
 import { createTestStore } from '#manager/state/store/testing/test-store';
+import { timestampOfMs } from '#model/base/time';
+import { hostCertificates } from '#model/edge/certificates';
+import { recordRoleMove, roleOwner } from '#model/events/role-changes';
 import { NetworkTable } from '#proto/gen/shoal';
 import {
   Annotations,
@@ -30,9 +33,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { hostCertificates } from '#proto/model/edge/certificates';
-import { recordRoleMove, roleOwner } from '#proto/model/events/role-changes';
-import { timestampOfMs } from '#proto/model/time';
 import { Harness } from '#services/api/testing/harness';
 import { makeNode, makeTask } from '#services/api/testing/objects';
 import { collectDeadlineMs, Exporter } from './exporter.ts';

@@ -11,7 +11,7 @@ import { slices } from '#lib/slices';
 import { readUsage } from '#machine/containers/stats/read-usage';
 import type { UsageDeps } from '#machine/containers/stats/watch-usage';
 import type { ReadTx } from '#manager/state/store/types';
-import { openProblems } from '#proto/model/problems';
+import { openProblems } from '#model/problems/open';
 import { type AgentState, agentFamilies } from './families/agent.ts';
 import { certificateFamilies, readCertificates } from './families/certificates.ts';
 import { clusterFamilies, readCluster } from './families/cluster.ts';

@@ -1,8 +1,8 @@
 /** Counts what happens to tasks between two scrapes, from the commits of the leader's store. */
 import type { Commit, Store } from '#manager/state/store/types';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { msOfTimestamp } from '#model/base/time';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { isTerminal, observedState } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
 
 type Watched = Pick<Store, 'view' | 'watch'>;
 export type OnProgress = (ageMs: number, state: 'assigned' | 'running') => void;

@@ -1,8 +1,8 @@
 /** What the messages of all streams have in common: subjects, tasks, times and careful parsing. */
 import { type Fields, isObject, tryParseJson } from '#lib/objects';
+import { stackOf } from '#model/access/roles';
+import { rfc3339 } from '#model/base/time';
 import type { Task } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { rfc3339 } from '#proto/model/time';
 import type { ArchivedTask, TaskSelector, TimeRange } from '#services/api/archive/types';
 import type { Message, ReadStart } from './broker.ts';
 import { clockSkewMsMax } from './limits.ts';

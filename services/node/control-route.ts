@@ -9,8 +9,8 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import { callKnownLeader, hadNoEffect } from '#lib/rpc/leader-client';
 import type { CallOptions, Client, Handlers, Peer } from '#lib/rpc/types';
 import type { RaftStatus } from '#manager/state/raft/types';
+import { asLeaderLost } from '#model/reasons/refusals';
 import { ControlService } from '#proto/gen/swarm';
-import { asLeaderLost } from '#proto/model/reasons/refusals';
 import type { ClusterCallOptions } from '#services/api/backend';
 import {
   explainNoLeader,

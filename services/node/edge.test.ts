@@ -3,8 +3,8 @@ import { type TestContext, test } from 'node:test';
 import { ignoreRejection } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import type { EdgeDesired } from '#machine/edge/types';
+import { noCounts } from '#model/edge/traffic-counts';
 import { BackendFaultKind, EndpointState } from '#proto/gen/shoal';
-import { noCounts } from '#proto/model/edge/traffic-counts';
 import { EdgeWorld, host, keysPath } from './testing/edge-world.ts';
 
 const ready = { taskId: 't1', state: EndpointState.ENDPOINT_READY };

@@ -6,6 +6,7 @@ import { askManagers, type ManagersDeps } from '#lib/rpc/leader-client';
 import type { CallOptions, Client } from '#lib/rpc/types';
 import { ignoreRejection } from '#lib/signal';
 import type { AskLeader } from '#machine/images/signatures/gate';
+import { unusedQueries } from '#model/images/unused-query';
 import {
   type FetchImageRequest,
   type ImageChunk,
@@ -14,7 +15,6 @@ import {
   ImagesService,
   type LocateImageRequest,
 } from '#proto/gen/shoal';
-import { unusedQueries } from '#proto/model/images/unused-query';
 import type { Connections } from './connections.ts';
 import type { LocalManager } from './local-manager.ts';
 

@@ -4,6 +4,8 @@ import * as fc from 'fast-check';
 import { neededImages } from '#manager/data/backups/images/plan';
 import { settleMs } from '#manager/tasks/images/spare-keeper';
 import { unusedTagsMax } from '#manager/tasks/images/tag-plan';
+import { rememberedTags } from '#model/images/remembered-tags';
+import { settings } from '#model/settings/table';
 import {
   Annotations,
   NodeRole,
@@ -12,8 +14,6 @@ import {
   NodeStatus,
   NodeStatusState,
 } from '#proto/gen/swarm';
-import { rememberedTags } from '#proto/model/images/remembered-tags';
-import { settings } from '#proto/model/settings/table';
 import { callOf, type SpareWorld, start } from './testing/spare-world.ts';
 
 const app = 'docker.io/library/app:1';

@@ -9,6 +9,8 @@ import { channelTo, startServer, TestAuthority, until } from '#lib/rpc/testing/e
 import type { Handlers } from '#lib/rpc/types';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { sharedTablesService } from '#manager/traffic/network-tables/shared-encoding';
+import { heartbeatsPerStream } from '#model/base/limits';
+import { durationOfMs } from '#model/base/time';
 import {
   NetworkTable,
   ReportTablesRequest,
@@ -22,8 +24,6 @@ import {
   type HeartbeatResponse,
   PlannedStop,
 } from '#proto/gen/swarm';
-import { heartbeatsPerStream } from '#proto/model/limits';
-import { durationOfMs } from '#proto/model/time';
 import { sessionClients } from './session-clients.ts';
 
 const clock = new FakeClock();

@@ -10,9 +10,9 @@ import { type ChannelOptions, connectTimeoutMsDefault } from '#lib/rpc/channel';
 import { createClient } from '#lib/rpc/client';
 import { RepeatedCall } from '#lib/rpc/repeated-call';
 import type { OpenChannel } from '#lib/rpc/transport';
+import { heartbeatsPerStream } from '#model/base/limits';
 import { NetworkTablesService, RelayService } from '#proto/gen/shoal';
 import { DispatcherService } from '#proto/gen/swarm';
-import { heartbeatsPerStream } from '#proto/model/limits';
 
 export function sessionClients(
   open: (address: string, options: Partial<ChannelOptions>) => OpenChannel,

@@ -10,8 +10,8 @@ import type { ClusterCopy } from '#manager/control/dry-run';
 import { confirmLeadership } from '#manager/linearizable';
 import type { Manager } from '#manager/manager';
 import type { Commit, Store } from '#manager/state/store/types';
+import { unlockKeyOf } from '#model/cluster/unlock-key';
 import type { Cluster, ControlService } from '#proto/gen/swarm';
-import { unlockKeyOf } from '#proto/model/unlock-key';
 import type {
   InitRequest,
   JoinRequest,

@@ -9,6 +9,8 @@ import { requireIpv4Block } from '#lib/ip/ip-block';
 import { newCluster } from '#manager/control/cluster-object';
 import { createClusterSecurity, rootCaOf } from '#manager/nodes/ca/cluster-security';
 import { writeSnapshot } from '#manager/state/store/snapshot';
+import { newUnlockKey, unlockKeyOf } from '#model/cluster/unlock-key';
+import { defaultGatewayRange, ipv4Blocks, networksWithin } from '#model/network/gateway-range';
 import {
   type Cluster,
   Node,
@@ -17,8 +19,6 @@ import {
   NodeSpecMembership,
   type StoreSnapshot,
 } from '#proto/gen/swarm';
-import { defaultGatewayRange, ipv4Blocks, networksWithin } from '#proto/model/mesh/gateway-range';
-import { newUnlockKey, unlockKeyOf } from '#proto/model/unlock-key';
 import type {
   InitRequest,
   JoinRequest,

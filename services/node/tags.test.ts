@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { ShoalError } from '#lib/errors';
-import { settings } from '#proto/model/settings/table';
+import { settings } from '#model/settings/table';
 import { ImageWorld } from './testing/image-world.ts';
 
 test('tag: built on nodes in any order → the last build of the most trusted ones', async () => {

@@ -2,7 +2,7 @@
 
 import { own } from '#lib/objects';
 import { parseBytes, parsePairs } from '#lib/text/units';
-import { parseLabels, plainLabels } from '#proto/model/settings/spelling';
+import { parseLabels, plainLabels } from '#model/settings/spelling';
 import type { MountJson } from '#services/api-types/specs';
 import { combine, fieldsOf, type Meanings } from './fields.ts';
 

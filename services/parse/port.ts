@@ -5,7 +5,7 @@
 
 import { formatIp, parseIp } from '#lib/ip/ip-block';
 import { own } from '#lib/objects';
-import { portMax, portsMax } from '#proto/model/limits';
+import { portMax, portsMax } from '#model/base/limits';
 import type { PortJson } from '#services/api-types/specs';
 import { combine, fieldsOf, type Meanings } from './fields.ts';
 

@@ -1,7 +1,6 @@
 /** Compares a stored service spec with a new one, so that deploying again updates only what differs. */
 
 import { isDeepStrictEqual } from 'node:util';
-import { keepsOrderOpen } from '#proto/model/edge/update-order';
 import {
   asSet,
   normalAliases,
@@ -12,7 +11,8 @@ import {
   normalResolverOptions,
   sortedBy,
   withoutRepetitions,
-} from '#proto/model/revision/lists';
+} from '#model/updates/lists';
+import { keepsOrderOpen } from '#model/updates/order';
 import type {
   ContainerSpecJson,
   PortJson,

@@ -4,7 +4,7 @@
  */
 
 import { compareNatural } from '#lib/text/natural';
-import { isDockerVersion } from '#proto/model/engine-version';
+import { isDockerVersion } from '#model/node/engine-version';
 import type { NodeJson } from '#services/api-types/cluster';
 
 export function versionOf({ Description }: NodeJson): string {

@@ -1,6 +1,6 @@
 /** Which nodes a scheduler may use for a service. Pure. */
-import { nodeMatches, parseConstraints } from '#proto/model/constraint';
-import { describedNode } from '#proto/model/node/described';
+import { nodeMatches, parseConstraints } from '#model/base/constraint';
+import { describedNode } from '#model/node/described';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 

@@ -1,7 +1,8 @@
 /** Reads and removes the routes in the labels of a service. */
-import { type Route, routeLabel } from '#proto/model/edge/route';
-import { readStored } from '#proto/model/settings/read';
-import { allSettings, type Labels, settings } from '#proto/model/settings/table';
+
+import { readStored } from '#model/settings/read';
+import { allSettings, type Labels, settings } from '#model/settings/table';
+import { type Route, routeLabel } from '#model/settings/types/route';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 
 /** Also leaves out the settings that need a route. */

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
+import { routePortsOf } from '#model/edge/routes';
 import { Annotations, EndpointSpec, PortConfig, ServiceSpec } from '#proto/gen/swarm';
-import { routePortsOf } from '#proto/model/edge/routes';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { chooseRoutePorts } from './route-ports.ts';
 

@@ -5,9 +5,9 @@
  */
 
 import { ShoalError } from '#lib/errors';
-import type { TcpPort } from '#proto/model/edge/bypass';
-import { defaultPortAmong, routeKey, routeLabel, sharedPort } from '#proto/model/edge/route';
-import { entriesOf } from '#proto/model/settings/values';
+import type { TcpPort } from '#model/edge/bypass';
+import { defaultPortAmong, routeKey, routeLabel, sharedPort } from '#model/settings/types/route';
+import { entriesOf } from '#model/settings/values';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { routesOf } from './route-labels.ts';
 

@@ -1,6 +1,6 @@
 /** Describes routes in words, for the command line and the dashboard. */
-import { fallbackHosts, isFallback } from '#proto/model/edge/fallback';
-import { routeTitle } from '#proto/model/edge/route-titles';
+import { fallbackHosts, isFallback } from '#model/edge/fallback';
+import { routeTitle } from '#model/edge/route-titles';
 import type { EdgeNodeJson, RouteJson, RouteTrafficJson } from '#services/api-types/edge';
 
 /** The nodes that are named for one problem. */

@@ -1,6 +1,6 @@
 /** The labels that `stack deploy` sets. */
 
-export { stackLabel } from '#proto/model/access/roles';
+export { stackLabel } from '#model/access/roles';
 /** Keeps the image as the file names it, beside the digest that the service uses. */
 export const imageLabel = 'com.docker.stack.image';
 /** Marks the services of a stack whose relative paths travel with its deployments. */

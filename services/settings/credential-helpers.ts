@@ -3,7 +3,7 @@ import { credentialHelperProgram } from '#lib/credential-helper';
 import { unlessInvalid } from '#lib/errors';
 import { isObject } from '#lib/objects';
 import type { CredentialHelperRule } from '#machine/images/registry-client/node-logins';
-import { parseImageReference } from '#proto/model/image-reference';
+import { parseImageReference } from '#model/base/image-reference';
 import { unusable } from './option-reader.ts';
 
 /** Parses `REGISTRY=HELPER:STACK,STACK`. */

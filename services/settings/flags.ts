@@ -7,7 +7,7 @@ import type { NodeDefaults } from '#machine/containers/defaults';
 import { type RegistrySettings, registrySettings } from '#machine/images/registry-client/settings';
 import { proxyUrl } from '#machine/images/registry-client/transport/proxy';
 import { cgroupPathOf } from '#machine/runtime/access';
-import { restartMsMax } from '#proto/model/limits';
+import { restartMsMax } from '#model/base/limits';
 import type { NetworkOptions } from '#services/api/access/tls/options';
 import { parseMetricsAddress } from '#services/metrics/address';
 import { type NatsOptions, natsOptionsOf } from '#services/nats/settings';

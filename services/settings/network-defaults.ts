@@ -16,10 +16,10 @@ import { blockOf, specialBlocks } from '#machine/network/addresses/local-block';
 import { validateOptions } from '#machine/network/bridge/options';
 import type { NetworkDefaults } from '#machine/network/defaults';
 import type { FixedBlock, SubnetPool } from '#machine/network/subnet-pools';
-import { mtuMax, mtuMinIpv6 } from '#proto/model/limits';
-import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
-import { mtuOption } from '#proto/model/network';
-import { validateMtu } from '#proto/model/validate/mtu';
+import { mtuMax, mtuMinIpv6 } from '#model/base/limits';
+import { validateMtu } from '#model/checks/mtu';
+import { defaultGatewayRange } from '#model/network/gateway-range';
+import { mtuOption } from '#model/network/network';
 import { type OptionReader, unusable } from './option-reader.ts';
 
 /** The options of DNS are read with those of containers. */

@@ -12,9 +12,9 @@ import {
 } from '#machine/containers/defaults';
 import { parseProfile } from '#machine/oci/seccomp';
 import type { Ulimit } from '#machine/runtime/types';
+import { ulimitNames } from '#model/kernel/names';
+import { logSettingsOf, requireLogDriver } from '#model/logging/log-driver';
 import { GenericResource } from '#proto/gen/swarm';
-import { ulimitNames } from '#proto/model/kernel/names';
-import { logSettingsOf, requireLogDriver } from '#proto/model/logging/log-driver';
 import { parseUlimit } from '#services/parse/ulimit';
 import { readNetworkDefaults } from './network-defaults.ts';
 import { type OptionReader, unusable, withCode } from './option-reader.ts';

@@ -5,8 +5,8 @@
 import { isShoalError } from '#lib/errors';
 import { isObject } from '#lib/objects';
 import type { ConfiguredRuntime, RuntimeSettings } from '#machine/runtime/oci-runtimes';
-import { plainRuntime } from '#proto/model/runtimes';
-import { runtimeName } from '#proto/model/settings/container-values';
+import { plainRuntime } from '#model/service/runtimes';
+import { runtimeName } from '#model/settings/types/container';
 import { type OptionReader, unusable, withCode } from './option-reader.ts';
 
 /** The node's description lists them all. */

@@ -1,6 +1,6 @@
 /** What a takeover tells the operator about one object, and the JSON form of that. */
 import { definedFields } from '#lib/objects';
-import type { Harm, Finding as SharedFinding } from '#proto/model/findings/finding';
+import type { Harm, Finding as SharedFinding } from '#model/base/finding';
 
 export type ObjectKind =
   'swarm' | 'node' | 'service' | 'network' | 'secret' | 'config' | 'volume' | 'image' | 'container';

@@ -7,6 +7,7 @@ import { seededRandom } from '#lib/random';
 import { addCluster, context, createFixture } from '#manager/control/testing/fixture';
 import { firstState } from '#manager/sources/takeover/with-holds';
 import { readFormerNodes } from '#manager/tasks/scheduler/former-nodes';
+import { vniOf, vniOption } from '#model/network/network';
 import {
   Annotations,
   Cluster,
@@ -41,7 +42,6 @@ import {
   TaskStatus,
   UpdateClusterRequest,
 } from '#proto/gen/swarm';
-import { vniOf, vniOption } from '#proto/model/network';
 import { Harness } from '#services/api/testing/harness';
 import { clusterId, makeNode, workerId } from '#services/api/testing/objects';
 import { shoal as cli } from '#services/cli/testing/shoal';

@@ -1,6 +1,6 @@
 /** Connects the gate for findings with the user's terminal. */
 
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import { type ConsentFlags, type GateContext, passGate } from '#services/deploy/gate';
 import type { UserContext } from '#services/workflows/context/context';
 import { confirms } from './ask.ts';

@@ -9,7 +9,7 @@ import type { Disk } from '#lib/disk/disk';
 import { writeDurable } from '#lib/disk/durable';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { stepsPerDay } from '#proto/model/usage-history';
+import { stepsPerDay } from '#model/node/usage-history';
 
 /** Processors, memory, and two values of the disk. */
 export type Values = readonly [number, number, number, number];

@@ -9,10 +9,10 @@ import { msPerSecond, nsPerMs } from '#lib/time-units';
 import type { DiskWatch } from '#machine/conditions/disk-watch';
 import { readNodeTotals, readTotals, type Totals } from '#machine/containers/stats/read-totals';
 import type { UsageDeps } from '#machine/containers/stats/watch-usage';
+import { msOfTimestamp } from '#model/base/time';
+import { stepMs, stepOf } from '#model/node/usage-history';
 import { type ReadUsageHistoryRequest, ReadUsageHistoryResponse } from '#proto/gen/shoal';
 import type { Task } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
-import { stepMs, stepOf } from '#proto/model/usage-history';
 import { TaskMeter } from '../metrics/task-meter.ts';
 import { History, type HistoryDeps, type Values } from './history.ts';
 

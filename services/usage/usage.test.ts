@@ -8,9 +8,9 @@ import { nullLogger as log } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { readTotals } from '#machine/containers/stats/read-totals';
 import type { ContainerCgroup } from '#machine/runtime/types';
+import { timestampOfMs } from '#model/base/time';
+import { stepMs, stepsPerDay } from '#model/node/usage-history';
 import { ContainerSpec, Meta, Task, TaskSpec, TaskState } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
-import { stepMs, stepsPerDay } from '#proto/model/usage-history';
 import { History, rowsPerHourMax, type Values } from './history.ts';
 import { type RecorderDeps, UsageRecorder } from './recorder.ts';
 

@@ -1,5 +1,5 @@
 /** The `shoal.*` labels that `table.ts` leaves out, by the reason. Each label is named singly. */
-import type { settings } from '#proto/model/settings/table';
+import type { settings } from '#model/settings/table';
 
 export const exemptions: Readonly<Record<string, readonly (keyof typeof settings)[]>> = {
   'the story sets it as an action': ['releasePromote', 'volumesDrain'],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { settings } from '#proto/model/settings/table';
+import { settings } from '#model/settings/table';
 import { exemptions } from './exemptions.ts';
 import { anySetting, type Combination, defaults, isAccepted, specOf, table } from './table.ts';
 

@@ -1,6 +1,8 @@
 /** The settings that users combine in a service, and the spec that each combination makes. */
 import { isShoalError } from '#lib/errors';
 import { refuseUnsupported } from '#manager/control/service/supported';
+import { durationOfMs } from '#model/base/time';
+import { validateServiceSpec } from '#model/checks/service';
 import {
   Annotations,
   ContainerSpec,
@@ -23,8 +25,6 @@ import {
   UpdateConfigFailureAction,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
-import { validateServiceSpec } from '#proto/model/validate/service';
 
 /** The first value of each setting is its default. `story.ts` has what users do with a service. */
 export const table = {

@@ -6,6 +6,8 @@ import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
 import { containerRequest } from '#agent/task/executor/container-request';
 import { builtInDefaults } from '#machine/containers/defaults';
+import { templateContextOf } from '#model/templates/expand';
+import { makesSameContainer } from '#model/updates/container-identity';
 import { BoolValue, Duration, Int64Value } from '#proto/gen/google';
 import {
   ContainerSpec,
@@ -18,8 +20,6 @@ import {
   Task,
   TaskSpec,
 } from '#proto/gen/swarm';
-import { makesSameContainer } from '#proto/model/revision/container-identity';
-import { templateContextOf } from '#proto/model/template';
 import { runs } from '#test/support/runs';
 
 const digest = `sha256:${'a'.repeat(64)}`;

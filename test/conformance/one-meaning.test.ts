@@ -4,8 +4,8 @@ import { describe, it } from 'node:test';
 import { containerRequest } from '#agent/task/executor/container-request';
 import { mergeHealthcheck } from '#machine/containers/health';
 import { containerRequestOf, recordOf } from '#machine/containers/standalone/creation';
+import { templateContextOf } from '#model/templates/expand';
 import { Driver, Network, NetworkAttachment, NodeDescription, Task } from '#proto/gen/swarm';
-import { templateContextOf } from '#proto/model/template';
 import { createRequestOf } from '#services/api/convert/run/create';
 import { serviceSpec } from '#services/api/convert/spec/service-spec';
 

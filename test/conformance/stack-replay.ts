@@ -14,8 +14,8 @@ import { addDefaultNetworks } from '#manager/tasks/allocator/network/default-net
 import { Releases } from '#manager/tasks/allocator/releases';
 import { Orchestrator } from '#manager/tasks/orchestrator/orchestrator';
 import { Scheduler } from '#manager/tasks/scheduler/scheduler';
+import { expandTemplate, templateContextOf } from '#model/templates/expand';
 import { Annotations, NodeRole, type Task, TaskState } from '#proto/gen/swarm';
-import { expandTemplate, templateContextOf } from '#proto/model/template';
 import { Harness, type Loose, type Reply } from '#services/api/testing/harness';
 import { makeNode, makeTask } from '#services/api/testing/objects';
 

@@ -1,5 +1,5 @@
 /** The reference of the `shoal.*` labels, from the table of settings. */
-import { allSettings, type Setting } from '#proto/model/settings/table';
+import { allSettings, type Setting } from '#model/settings/table';
 import { code, plain, table } from './markdown.ts';
 
 function meaning({ help, needs, permission }: Setting): string {

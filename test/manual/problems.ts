@@ -1,5 +1,5 @@
 /** The tables of the kinds of problems and of advice. */
-import { adviceKinds, problemKinds } from '#proto/model/problem-kinds';
+import { adviceKinds, problemKinds } from '#model/problems/kinds';
 import { code, table } from './markdown.ts';
 
 function tableOf(title: string, kinds: Readonly<Record<string, string>>): string {

@@ -63,8 +63,8 @@ const bans: readonly Ban[] = [
   },
   {
     pattern: /description\??\.(level|networkTables)\b/,
-    instead: 'ask proto/model/levels whether the node has the feature',
-    except: /^(proto\/model\/levels|test\/tidy)\//,
+    instead: 'ask model/levels whether the node has the feature',
+    except: /^(model\/levels|test\/tidy)\//,
   },
   { pattern: /\bas any\b/, instead: 'name the type', except: nowhere },
   { pattern: /@ts-(ignore|expect-error|nocheck)/, instead: 'fix the type', except: nowhere },

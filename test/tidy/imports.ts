@@ -25,7 +25,7 @@ export function importsOf(source: Source): Import[] {
   }));
 }
 
-/** What a file belongs to: `lib`, `proto/model`, `manager/state/store`, `manager` for manager/x.ts … */
+/** What a file belongs to: `lib`, `model`, `manager/state/store`, `manager` for manager/x.ts … */
 export function areaOf(path: string): string {
   const parts = path.split('/');
   const [room = '', sub = ''] = parts;
@@ -48,27 +48,27 @@ export function importedPaths(source: Source): string[] {
   return importsOf(source).flatMap(({ target }) => resolve(source, target) ?? []);
 }
 
-const shared = ['lib', 'proto/gen', 'proto/model'];
+const shared = ['lib', 'proto/gen', 'model'];
 
 /** Which areas an area may import, besides itself. `node` and `npm` stand for those outside. */
 const allowed: Readonly<Record<string, readonly string[]>> = {
   lib: ['node', 'npm'],
   'proto/codec': ['lib', 'node', 'npm'],
   'proto/gen': ['lib', 'proto/codec'],
-  'proto/model': ['lib', 'proto/gen'],
+  model: ['lib', 'proto/gen'],
   'manager/state/loop': ['lib', 'manager/state/store'],
   'manager/state/raft': ['lib', 'proto/gen', 'proto/codec', 'node'],
-  'manager/state/store': ['lib', 'proto/gen', 'proto/codec', 'proto/model'],
-  manager: ['lib', 'proto/gen', 'proto/model', 'manager/*', 'node'],
+  'manager/state/store': ['lib', 'proto/gen', 'proto/codec', 'model'],
+  manager: ['lib', 'proto/gen', 'model', 'manager/*', 'node'],
   machine: [...shared, 'machine/*', 'node', 'npm'],
   agent: [...shared, 'machine', 'machine/*', 'agent', 'agent/*', 'node'],
   services: ['*'],
   'services/daemon': ['*'],
   'services/helpers': ['lib', 'machine/containers', 'machine/logs', 'machine/network', 'node'],
-  'services/client': ['lib', 'proto/model', 'services/parse', 'node'],
+  'services/client': ['lib', 'model', 'services/parse', 'node'],
   'services/deploy': [
     'lib',
-    'proto/model',
+    'model',
     'services/api-types',
     'services/client',
     'services/compose',
@@ -78,7 +78,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   ],
   'services/workflows': [
     'lib',
-    'proto/model',
+    'model',
     'services/api-types',
     'services/client',
     'services/compose',
@@ -90,7 +90,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   ],
   'services/terminal': [
     'lib',
-    'proto/model',
+    'model',
     'services/client',
     'services/deploy',
     'services/workflows',
@@ -136,7 +136,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   ],
   'services/cli': [
     'lib',
-    'proto/model',
+    'model',
     'services/api-types',
     'services/client',
     'services/compose',
@@ -152,7 +152,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   ],
   'services/compose': [
     'lib',
-    'proto/model',
+    'model',
     'services/api-types',
     'services/parse',
     'services/service-spec',
@@ -161,7 +161,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   ],
   'services/dashboard': [
     'lib',
-    'proto/model',
+    'model',
     'services/api-types',
     'services/client',
     'services/deploy',
@@ -170,14 +170,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'node',
     'npm',
   ],
-  'services/doctor': [
-    'lib',
-    'proto/model',
-    'machine/*',
-    'services/api-types',
-    'services/node',
-    'node',
-  ],
+  'services/doctor': ['lib', 'model', 'machine/*', 'services/api-types', 'services/node', 'node'],
   'services/metrics': [
     ...shared,
     'machine/*',
@@ -225,8 +218,8 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     'node',
     'npm',
   ],
-  'services/parse': ['lib', 'proto/model', 'services/api-types', 'node'],
-  'services/service-spec': ['lib', 'proto/model', 'services/api-types', 'node'],
+  'services/parse': ['lib', 'model', 'services/api-types', 'node'],
+  'services/service-spec': ['lib', 'model', 'services/api-types', 'node'],
   test: ['*'],
 };
 

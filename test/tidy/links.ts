@@ -29,6 +29,7 @@ const directories = [
   'machine',
   'manager',
   'parts',
+  'model',
   'proto',
   'services',
   'test',

@@ -11,8 +11,8 @@ const exceptions = new Set([
   'machine/builds/dockerfile/settings.ts',
   'machine/containers/health.ts',
   'manager/data/rebuild/recover.ts',
-  'proto/model/backups/shell.ts',
-  'proto/model/checks.ts',
+  'model/backups/shell.ts',
+  'model/probes/common.ts',
   'services/api/convert/run/image-changes.ts',
   'services/dashboard/web/service/terminal-session.ts',
 ]);

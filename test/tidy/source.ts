@@ -16,7 +16,7 @@ export interface Finding {
   readonly message: string;
 }
 
-const rooms = ['lib', 'proto', 'manager', 'machine', 'agent', 'services', 'test'];
+const rooms = ['lib', 'proto', 'model', 'manager', 'machine', 'agent', 'services', 'test'];
 
 /** Fakes, fixtures and harnesses live in `testing/` directories, which are not part of the build. */
 export function isTestSupport(path: string): boolean {

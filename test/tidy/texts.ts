@@ -6,9 +6,7 @@ import type { Finding, Source } from './source.ts';
 
 /** Paths that may read sentences, by the reason. */
 const exemptions: Readonly<Record<string, readonly string[]>> = {
-  'Docker Engines send no codes, and the first releases stored none': [
-    'proto/model/reasons/legacy.ts',
-  ],
+  'Docker Engines send no codes, and the first releases stored none': ['model/reasons/legacy.ts'],
   'the words are those of containerd or runc': [
     'machine/containerd/containers/',
     'machine/containers/exit-codes.ts',
@@ -60,6 +58,6 @@ export function checkTexts({ path, lines, isTest }: Source): Finding[] {
   return [...text.matchAll(reading)].map((found) => ({
     path,
     line: text.slice(0, found.index).split('\n').length,
-    message: `${found[0]}: decide by a code; proto/model/reasons/legacy.ts reads older sentences`,
+    message: `${found[0]}: decide by a code; model/reasons/legacy.ts reads older sentences`,
   }));
 }

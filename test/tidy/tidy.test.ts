@@ -214,7 +214,7 @@ test('tidy: a decision by the words of a sentence → refused outside the reader
       /decide by a code/,
       code,
     );
-    assert.deepEqual(messages('proto/model/reasons/legacy.ts', head + code), []);
+    assert.deepEqual(messages('model/reasons/legacy.ts', head + code), []);
   }
   assert.deepEqual(
     messages('manager/health/explain/a.ts', `${head}err === '' || reason === 'full'`),

@@ -1,5 +1,6 @@
 /** A fake connection to a manager. It records the agent's requests, and tests feed its streams. */
 import assert from 'node:assert/strict';
+import { durationOfMs } from '#model/base/time';
 import { createNotifyResponse } from '#proto/gen/shoal';
 import type { AssignmentsMessage, PlannedStop, SessionMessage, TaskStatus } from '#proto/gen/swarm';
 import {
@@ -8,7 +9,6 @@ import {
   createUpdateTaskStatusResponse,
   UpdateVolumeStatusResponse,
 } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import type { DispatcherClient } from '../types.ts';
 import { FakeStream } from './fake-stream.ts';
 

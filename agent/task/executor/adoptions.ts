@@ -3,9 +3,9 @@ import { type Clock, pause } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { ContainerNetworks } from '#machine/network/container-networks';
+import { containerIdOf } from '#model/base/container-ids';
+import { taskName } from '#model/base/task-name';
 import type { Task } from '#proto/gen/swarm';
-import { containerIdOf } from '#proto/model/container-ids';
-import { taskName } from '#proto/model/task-name';
 import { hostPortRequests } from './ports.ts';
 import { networkingOf } from './task-networking.ts';
 

@@ -11,9 +11,9 @@ import type { ContainerNetwork } from '#machine/network/attachment/container-net
 import type { ContainerNetworks } from '#machine/network/container-networks';
 import type { ContainerLink } from '#machine/network/table-source';
 import type { ContainerInfo, Runtime } from '#machine/runtime/types';
+import { taskName } from '#model/base/task-name';
+import { networkName } from '#model/network/network';
 import { type PortConfig, type Task, TaskState } from '#proto/gen/swarm';
-import { networkName } from '#proto/model/network';
-import { taskName } from '#proto/model/task-name';
 import type { ContainerView } from '../next-step.ts';
 import type { TaskExecutor, WatchOutcome } from '../types.ts';
 

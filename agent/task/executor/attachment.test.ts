@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { requestOf } from '#machine/runtime/testing/runtime-suite';
+import { containerIdOf } from '#model/base/container-ids';
 import {
   createAnnotations,
   createNetwork,
@@ -14,7 +15,6 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { containerIdOf } from '#proto/model/container-ids';
 import { image, Node, taskOf } from '../../worker/testing/node.ts';
 import { inUseBy } from '../in-use.ts';
 

@@ -5,10 +5,10 @@ import type { SecretTree } from '#machine/containers/secret-files';
 import type { ImageInfo, Images } from '#machine/images/types';
 import { resolveUser } from '#machine/oci/user';
 import type { VolumeUse } from '#machine/volumes/carried/carried-volumes';
+import { type Owner, unpackArchive } from '#model/files/archive';
+import { archivesOf, carriedOf, carriesFiles } from '#model/files/carried';
+import { projectOwnerOf } from '#model/files/owner';
 import { type ContainerSpec, MountType, type Task } from '#proto/gen/swarm';
-import { type Owner, unpackArchive } from '#proto/model/files/archive';
-import { archivesOf, carriedOf, carriesFiles } from '#proto/model/files/carried';
-import { projectOwnerOf } from '#proto/model/files/owner';
 import type { DependencyStore } from '../../secrets/dependency-store.ts';
 import { isMeantToEnd } from '../surviving-files.ts';
 

@@ -2,9 +2,9 @@
 import { type HealthCheck, healthCheckOf, mergeHealthcheck } from '#machine/containers/health';
 import type { ProbeDeps } from '#machine/containers/prober';
 import type { HealthRequest } from '#machine/runtime/types';
+import { checkOf } from '#model/probes/common';
+import { nodeBoundSources } from '#model/volumes/node-bound';
 import type { Task } from '#proto/gen/swarm';
-import { checkOf } from '#proto/model/checks';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { ReadyObserver } from '../types.ts';
 import { followPrimaryCheck } from './primary-check.ts';
 import { followReadyCheck } from './ready-check.ts';

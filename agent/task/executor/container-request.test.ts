@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { builtInDefaults, type NodeDefaults } from '#machine/containers/defaults';
+import { containerIdOf } from '#model/base/container-ids';
+import { templateContextOf } from '#model/templates/expand';
 import type { ContainerSpec, Task } from '#proto/gen/swarm';
 import {
   createAnnotations,
@@ -21,8 +23,6 @@ import {
   createTaskSpec,
   PrivilegesSeccompOptsSeccompMode,
 } from '#proto/gen/swarm';
-import { containerIdOf } from '#proto/model/container-ids';
-import { templateContextOf } from '#proto/model/template';
 import { containerRequest, type RequestInput } from './container-request.ts';
 
 function taskWith(container: ContainerSpec, rest: Partial<Task> = {}): Task {

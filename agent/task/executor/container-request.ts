@@ -17,25 +17,21 @@ import {
 import { withHttpCheck } from '#machine/containers/health';
 import type { Healthcheck } from '#machine/images/registry-client/image-config';
 import type { ContainerRequest, MountRequest, ResourceRequest } from '#machine/runtime/types';
+import { containerIdOf } from '#model/base/container-ids';
+import { taskIdLabel, taskName } from '#model/base/task-name';
+import { effectiveLogSettings, fileLogDriver, type LogSettings } from '#model/logging/log-driver';
+import { httpCheckOf } from '#model/probes/http-check';
+import { secretVariablesOf } from '#model/secrets/env';
+import { stopGraceMs } from '#model/service/defaults';
+import { runtimeOf } from '#model/service/runtimes';
+import { settings } from '#model/settings/table';
+import { entriesOf } from '#model/settings/values';
+import { expandNames, expandTemplates, type TemplateContext } from '#model/templates/expand';
 import type { ContainerSpec, GenericResource, Privileges, Task } from '#proto/gen/swarm';
 import {
   PrivilegesAppArmorOptsAppArmorMode as AppArmorMode,
   PrivilegesSeccompOptsSeccompMode,
 } from '#proto/gen/swarm';
-import { containerIdOf } from '#proto/model/container-ids';
-import { httpCheckOf } from '#proto/model/http-check';
-import {
-  effectiveLogSettings,
-  fileLogDriver,
-  type LogSettings,
-} from '#proto/model/logging/log-driver';
-import { runtimeOf } from '#proto/model/runtimes';
-import { secretVariablesOf } from '#proto/model/secret-env';
-import { settings } from '#proto/model/settings/table';
-import { entriesOf } from '#proto/model/settings/values';
-import { stopGraceMs } from '#proto/model/spec-defaults';
-import { taskIdLabel, taskName } from '#proto/model/task-name';
-import { expandNames, expandTemplates, type TemplateContext } from '#proto/model/template';
 import { secretsDirectory } from '../../secrets/dependency-store.ts';
 import { nodeAccessOf } from './host-access.ts';
 import { networkingOf } from './task-networking.ts';

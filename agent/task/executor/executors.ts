@@ -1,6 +1,7 @@
 /** Gives each kind of task its executor. */
+
+import { isOneOff, isUnattended } from '#model/service/one-off';
 import type { Task } from '#proto/gen/swarm';
-import { isOneOff, isUnattended } from '#proto/model/one-off';
 import { AttachmentExecutor, isAttachment } from './attachment-executor.ts';
 import { ContainerExecutor } from './executor.ts';
 import { OneOffExecutor, type OneOffExecutorDeps } from './one-off-executor.ts';

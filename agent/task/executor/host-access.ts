@@ -1,9 +1,9 @@
 /** Gives the container of a task the host access that its spec asks for and the leader allowed. */
 import { ShoalError } from '#lib/errors';
 import type { NodeAccess } from '#machine/runtime/access';
+import { neededBy } from '#model/host-access/policy';
+import { hostAccessOf } from '#model/host-access/settings';
 import type { ContainerSpec, Task } from '#proto/gen/swarm';
-import { neededBy } from '#proto/model/host-access/policy';
-import { hostAccessOf } from '#proto/model/host-access/settings';
 
 /** Throws `permission_denied` unless the leader has checked the task against the policy. */
 export function nodeAccessOf(task: Task, { labels }: ContainerSpec): NodeAccess {

@@ -11,8 +11,8 @@ import { fullName } from '#machine/images/match';
 import type { RegistryAuth } from '#machine/images/registry-client/credentials';
 import { accessDenied } from '#machine/images/registry-client/transport/failure';
 import type { ImageInfo, Images } from '#machine/images/types';
-import { isRefusedAs } from '#proto/model/reasons/refusals';
-import { TaskError } from '#proto/model/reasons/task';
+import { isRefusedAs } from '#model/reasons/refusals';
+import { TaskError } from '#model/reasons/task';
 import { fetchMissingImage, type MissingImageDeps } from '../../images/missing-image.ts';
 
 export interface ImagePullerDeps extends MissingImageDeps {

@@ -9,9 +9,9 @@ import { isLoopback } from '#machine/images/registry-client/endpoint';
 import { servedAddressesOf } from '#machine/network/attachment/task-attachment';
 import type { ContainerNetworks } from '#machine/network/container-networks';
 import { type HostListener, parseListeners } from '#machine/network/listeners';
+import { containerIdOf } from '#model/base/container-ids';
+import { isRouted } from '#model/edge/routes';
 import type { CheckTaskPortsResponse } from '#proto/gen/shoal';
-import { containerIdOf } from '#proto/model/container-ids';
-import { isRouted } from '#proto/model/edge/routes';
 import type { StartObserver } from '../types.ts';
 
 /** Most servers listen within a second. The pause grows with the time that has passed. */

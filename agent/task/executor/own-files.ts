@@ -11,9 +11,9 @@ import {
   renderResolvConf,
 } from '#machine/network/resolver/resolv-conf';
 import type { MountRequest } from '#machine/runtime/types';
+import type { Owner } from '#model/files/archive';
+import { expandTemplate, templateContextOf } from '#model/templates/expand';
 import type { ContainerSpec, NodeDescription, Task } from '#proto/gen/swarm';
-import type { Owner } from '#proto/model/files/archive';
-import { expandTemplate, templateContextOf } from '#proto/model/template';
 import type { DependencyStore } from '../../secrets/dependency-store.ts';
 import { treesOf } from './carried-files.ts';
 import { hostnameOf } from './container-request.ts';

@@ -1,7 +1,7 @@
 /** Asks a running task again and again whether it is the primary. No answer ends the task. */
 import { sleep } from '#lib/clock';
 import type { ProbeDeps } from '#machine/containers/prober';
-import type { Check } from '#proto/model/checks';
+import type { Check } from '#model/probes/common';
 import { runCheck } from './run-check.ts';
 
 /** Clients wait up to this long after a promotion. */

@@ -1,7 +1,7 @@
 /** Asks a running task again and again whether it is ready. No result ends the task. */
 import { sleep } from '#lib/clock';
 import { detailOf, type ProbeDeps } from '#machine/containers/prober';
-import type { Check } from '#proto/model/checks';
+import type { Check } from '#model/probes/common';
 import type { ReadyObserver } from '../types.ts';
 import { runCheck } from './run-check.ts';
 

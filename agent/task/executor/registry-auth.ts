@@ -1,7 +1,7 @@
 /** Reads the registry credentials in a service's spec. */
 
 import { decodeCredentials, type RegistryAuth } from '#machine/images/registry-client/credentials';
-import { parseImageReference } from '#proto/model/image-reference';
+import { parseImageReference } from '#model/base/image-reference';
 
 const advice =
   'the registry credentials in the service cannot be read: update it --with-registry-auth';

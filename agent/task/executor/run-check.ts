@@ -2,7 +2,7 @@
 import { ignoreExpected } from '#lib/errors';
 import { abortable } from '#lib/signal';
 import { type ProbeDeps, type ProbeResult, tryProbe } from '#machine/containers/prober';
-import type { Check } from '#proto/model/checks';
+import type { Check } from '#model/probes/common';
 
 /** Long, because a task under load must not lose its clients. */
 const timeoutMs = 10_000;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { templateContextOf } from '#model/templates/expand';
 import type { NetworkAttachment, Task } from '#proto/gen/swarm';
 import {
   createAnnotations,
@@ -11,7 +12,6 @@ import {
   createNetworkSpec,
   createTask,
 } from '#proto/gen/swarm';
-import { templateContextOf } from '#proto/model/template';
 import { aliasEntries, networkingOf } from './task-networking.ts';
 
 function attachment(

@@ -5,7 +5,6 @@ import type {
   ContainerNetworking,
   LanAttachment,
 } from '#machine/network/attachment/container-networking';
-import type { Network, NetworkAttachment, Task } from '#proto/gen/swarm';
 import {
   macvlanDriver,
   macvlanModeOf,
@@ -13,8 +12,9 @@ import {
   parentOf,
   requestedMtuOf,
   taskAliases,
-} from '#proto/model/network';
-import type { TemplateContext } from '#proto/model/template';
+} from '#model/network/network';
+import type { TemplateContext } from '#model/templates/expand';
+import type { Network, NetworkAttachment, Task } from '#proto/gen/swarm';
 
 /** Drivers of networks that belong to the node instead of the cluster. */
 const hostDriver = 'host';

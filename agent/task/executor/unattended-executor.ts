@@ -5,8 +5,8 @@
 import { sleep } from '#lib/clock';
 import { firstOf } from '#lib/signal';
 import type { ContainerRequest } from '#machine/runtime/types';
+import { unattendedMsMax } from '#model/service/one-off';
 import type { Task } from '#proto/gen/swarm';
-import { unattendedMsMax } from '#proto/model/one-off';
 import { AwaitedError } from '../temporary.ts';
 import type { StartObserver, WatchOutcome } from '../types.ts';
 import { ContainerExecutor, type ExecutorDeps } from './executor.ts';

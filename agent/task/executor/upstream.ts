@@ -7,10 +7,10 @@ import { sleep } from '#lib/clock';
 import { formatIp } from '#lib/ip/ip-block';
 import { parseTableAddress } from '#lib/ip/tcp-table';
 import { isLoopback } from '#machine/images/registry-client/endpoint';
+import { containerIdOf } from '#model/base/container-ids';
+import { upstreamDrainMs } from '#model/edge/upstreams';
+import { isSharedForWriting } from '#model/updates/order';
 import type { Listeners, Task } from '#proto/gen/swarm';
-import { containerIdOf } from '#proto/model/container-ids';
-import { isSharedForWriting } from '#proto/model/edge/update-order';
-import { upstreamDrainMs } from '#proto/model/edge/upstreams';
 import type { StartObserver } from '../types.ts';
 import {
   explainAfterMs,

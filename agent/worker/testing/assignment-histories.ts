@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { containerIdOf } from '#model/base/container-ids';
+import { isTerminal } from '#model/base/task-state';
 import type { Task } from '#proto/gen/swarm';
 import { TaskState } from '#proto/gen/swarm';
-import { containerIdOf } from '#proto/model/container-ids';
-import { isTerminal } from '#proto/model/task-state';
 import { managersWaitMs } from '../worker.ts';
 import { type Node, onNode, taskOf } from './node.ts';
 

@@ -2,13 +2,13 @@
 
 import type { Clock } from '#lib/clock';
 import { nsPerMs } from '#lib/time-units';
+import { timestampOfMs } from '#model/base/time';
 import type {
   DiskUsageRequest,
   DiskUsageResponse,
   PruneRequest,
   UsageRecord,
 } from '#proto/gen/buildkit/control';
-import { timestampOfMs } from '#proto/model/time';
 import type { Builds } from '../builds.ts';
 import type { CacheRecord } from '../types.ts';
 import { recordFilter } from './record-filter.ts';

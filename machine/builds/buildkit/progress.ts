@@ -3,6 +3,7 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { sha256Hex } from '#lib/sha256';
 import { Wakeup } from '#lib/signal';
+import { timestampOfMs } from '#model/base/time';
 import {
   createVertex,
   createVertexStatus,
@@ -13,7 +14,6 @@ import {
   type VertexWarning,
 } from '#proto/gen/buildkit/control';
 import type { Timestamp } from '#proto/gen/google';
-import { timestampOfMs } from '#proto/model/time';
 import type { PullProgress } from '../../images/types.ts';
 import type { BuildEvent, Step } from '../types.ts';
 

@@ -1,7 +1,7 @@
 /** Applies the instructions that change no files: they set variables and the image's defaults. */
 import { posix } from 'node:path';
 import { parseDuration } from '#lib/text/duration';
-import { signalNumber } from '#proto/model/kernel/signals';
+import { signalNumber } from '#model/kernel/signals';
 import { refusal } from './errors.ts';
 import { expand, type Scope, type Variables } from './expand.ts';
 import { argumentList, cutAtEquals, flagValue, jsonList, parsed } from './flags.ts';

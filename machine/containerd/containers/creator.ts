@@ -5,13 +5,13 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { isShoalError, ShoalError, unlessCode } from '#lib/errors';
+import { isWasm } from '#model/base/platform';
+import { signalNumber } from '#model/kernel/signals';
+import { plainRuntime } from '#model/service/runtimes';
 import { createContainer } from '#proto/gen/containerd/containers';
 import { Options } from '#proto/gen/containerd/runc';
 import type { Mount } from '#proto/gen/containerd/types';
 import { createAny } from '#proto/gen/google';
-import { signalNumber } from '#proto/model/kernel/signals';
-import { isWasm } from '#proto/model/platform';
-import { plainRuntime } from '#proto/model/runtimes';
 import { callOptions } from '../../containerd-client/connection.ts';
 import { jsonAny, typeUrls } from '../../containerd-client/values.ts';
 import type { ImageDetails } from '../../images/image-store.ts';

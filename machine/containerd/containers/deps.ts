@@ -1,7 +1,7 @@
 /** Options and dependencies that the classes of this directory share. */
 
 import type { Logger } from '#lib/log';
-import type { LogOrigin } from '#proto/model/logging/log-origin';
+import type { LogOrigin } from '#model/logging/log-origin';
 import type { LoadDeps } from '../../images/import.ts';
 import type { LayerChecks } from '../../images/layer-checks.ts';
 import type { ImageViews } from '../../images/view.ts';

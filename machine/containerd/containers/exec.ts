@@ -11,7 +11,7 @@ import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { signalProcess } from '#lib/process/start';
 import { isNestedChild } from '#lib/process-identity';
 import { ignoreRejection } from '#lib/signal';
-import { sigkill } from '#proto/model/kernel/signals';
+import { sigkill } from '#model/kernel/signals';
 import { callOptions } from '../../containerd-client/connection.ts';
 import { runtimeReason } from '../../containerd-client/errors.ts';
 import { jsonAny, textOf, typeUrls } from '../../containerd-client/values.ts';

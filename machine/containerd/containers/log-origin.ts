@@ -1,6 +1,6 @@
 /** Looks up what log drivers tell about a container. */
 import { unlessMissing } from '#lib/errors';
-import type { LogOrigin } from '#proto/model/logging/log-origin';
+import type { LogOrigin } from '#model/logging/log-origin';
 import { type Connection, callOptions } from '../../containerd-client/connection.ts';
 import { imageLabel, parseRecord } from './record.ts';
 import { baseSpecOf } from './store-run-spec.ts';

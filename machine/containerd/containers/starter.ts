@@ -5,10 +5,10 @@
  */
 import { hasCode, isShoalError, ShoalError } from '#lib/errors';
 import { createFifos } from '#lib/linux/files';
+import { noLogDriver } from '#model/logging/log-driver';
+import { TaskError } from '#model/reasons/task';
 import { Status } from '#proto/gen/containerd/task-types';
 import type { Mount } from '#proto/gen/containerd/types';
-import { noLogDriver } from '#proto/model/logging/log-driver';
-import { TaskError } from '#proto/model/reasons/task';
 import { runtimeReason } from '../../containerd-client/errors.ts';
 import { stdinPath } from '../../logs/container-log.ts';
 import { needsRunSpec } from '../../oci/run-spec.ts';

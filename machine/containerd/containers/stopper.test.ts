@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
-import type { LogSettings } from '#proto/model/logging/log-driver';
+import type { LogSettings } from '#model/logging/log-driver';
 import { instantClock } from '../../runtime/testing/defaults.ts';
 import { requestOf } from '../../runtime/testing/runtime-suite.ts';
 import type { ExitStatus } from '../../runtime/types.ts';

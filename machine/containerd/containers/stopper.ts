@@ -3,9 +3,9 @@
 import { within } from '#lib/clock';
 import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
+import { sigkill, signalNumber } from '#model/kernel/signals';
+import { hasReadableLog } from '#model/logging/log-driver';
 import { Status } from '#proto/gen/containerd/task-types';
-import { sigkill, signalNumber } from '#proto/model/kernel/signals';
-import { hasReadableLog } from '#proto/model/logging/log-driver';
 import { callOptions } from '../../containerd-client/connection.ts';
 import type { ExitStatus } from '../../runtime/types.ts';
 import { killCgroup, signalMember } from './cgroup.ts';

@@ -1,7 +1,7 @@
 /** Gives containerd the spec for the next run of a container, and keeps that of its creation. */
 import { explain } from '#lib/errors';
+import { TaskError } from '#model/reasons/task';
 import { type Container, createContainer } from '#proto/gen/containerd/containers';
-import { TaskError } from '#proto/model/reasons/task';
 import { type Connection, callOptions } from '../../containerd-client/connection.ts';
 import { jsonAny, textOf, typeUrls } from '../../containerd-client/values.ts';
 import type { OciSpec } from '../../oci/oci.ts';

@@ -5,7 +5,7 @@
 import { open, realpath } from 'node:fs/promises';
 import { ShoalError, unlessMissing } from '#lib/errors';
 import { codeOf, type Place, toBytes, walk } from '#lib/files/walk';
-import { plainRuntime } from '#proto/model/runtimes';
+import { plainRuntime } from '#model/service/runtimes';
 import type { OciMount } from '../../oci/oci.ts';
 import { currentSourceOf } from '../../runtime/mount-source.ts';
 import type { MountRequest } from '../../runtime/types.ts';

@@ -1,7 +1,7 @@
 /** Tells a containerd that hangs from one that is busy, by its unanswered pings. Pure. */
 import type { ProcessActivity } from '#lib/process-identity';
+import { nodeCondition } from '#model/node/conditions';
 import type { NodeCondition } from '#proto/gen/swarm';
-import { nodeCondition } from '#proto/model/node/conditions';
 
 export const pingDeadlineMs = 10_000;
 /** A ping that ends this late proves nothing: the daemon was paused, and may have missed the answer. */

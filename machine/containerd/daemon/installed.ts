@@ -3,8 +3,8 @@ import { ignoreExpected, ShoalError } from '#lib/errors';
 import { runCommand } from '#lib/process/command';
 import { programAt } from '#lib/process/programs';
 import { isAtLeast } from '#lib/program-finder';
+import { nodeCondition } from '#model/node/conditions';
 import type { NodeCondition } from '#proto/gen/swarm';
-import { nodeCondition } from '#proto/model/node/conditions';
 import type { Shim } from '../shims/find-shims.ts';
 
 /** Undefined if the program does not work, as while its package is being installed. */

@@ -1,8 +1,8 @@
 /** The streams of a container's main process for a client that attaches to it. */
 import { hasCode, ShoalError } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
+import { noLogDriver } from '#model/logging/log-driver';
 import { Status } from '#proto/gen/containerd/task-types';
-import { noLogDriver } from '#proto/model/logging/log-driver';
 import { stdinPath } from '../../logs/container-log.ts';
 import type { LogCollector } from '../../logs/log-collector.ts';
 import type { LogMark } from '../../logs/piped-log.ts';

@@ -10,8 +10,8 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { findPackageManager } from '#lib/process/install';
 import { ProgramFinder } from '#lib/program-finder';
-import { nodeCondition } from '#proto/model/node/conditions';
-import { chooseRuntime, plainRuntime } from '#proto/model/runtimes';
+import { nodeCondition } from '#model/node/conditions';
+import { chooseRuntime, plainRuntime } from '#model/service/runtimes';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import type {
   ConfiguredRuntime,

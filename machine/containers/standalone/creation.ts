@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
-import { refusedAs } from '#proto/model/reasons/refusals';
+import { refusedAs } from '#model/reasons/refusals';
 import type { ImageGate } from '../../images/signatures/gate.ts';
 import type { ImageInfo } from '../../images/types.ts';
 import { netnsPathOf } from '../../network/names.ts';

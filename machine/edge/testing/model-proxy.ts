@@ -1,7 +1,7 @@
 /** An `EdgeProxy` in memory. Like the real one, it keeps its state when its daemon ends. */
 
 import { ShoalError } from '#lib/errors';
-import { noCounts } from '#proto/model/edge/traffic-counts';
+import { noCounts } from '#model/edge/traffic-counts';
 import type {
   BackendTraffic,
   EdgeBackend,

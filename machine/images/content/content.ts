@@ -1,6 +1,6 @@
 /** The manifests and blobs of a node's images, in containerd. */
 import { isShoalError, unlessMissing } from '#lib/errors';
-import { msOfTimestamp } from '#proto/model/time';
+import { msOfTimestamp } from '#model/base/time';
 import { callOptions } from '../../containerd-client/connection.ts';
 import { ContentStore } from '../content-store.ts';
 import type { ImportDeps } from '../import.ts';

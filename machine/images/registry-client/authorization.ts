@@ -6,7 +6,7 @@
 
 import { ShoalError } from '#lib/errors';
 import type { HttpResponse } from '#lib/http/client';
-import { refusedAs } from '#proto/model/reasons/refusals';
+import { refusedAs } from '#model/reasons/refusals';
 import { type Challenge, parseChallenges } from './challenge.ts';
 import { hasCredentials, type RegistryAuth } from './credentials.ts';
 import { parseJson } from './manifest.ts';

@@ -4,7 +4,7 @@
  */
 
 import { ShoalError } from '#lib/errors';
-import { isWasm } from '#proto/model/platform';
+import { isWasm } from '#model/base/platform';
 
 export interface Platform {
   readonly os: string;

@@ -3,7 +3,7 @@
  * digest, if given, replaces the tag.
  */
 import { ShoalError } from '#lib/errors';
-import { familiarImageText, parseImageReference } from '#proto/model/image-reference';
+import { familiarImageText, parseImageReference } from '#model/base/image-reference';
 
 export interface ImageReference {
   /** The host and optional port in the name: `docker.io`, `localhost:5000`. */

@@ -10,9 +10,6 @@ import { KeyedMutex } from '#lib/keyed-mutex';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
 import { abortable } from '#lib/signal';
-import type { FindAdmittedRequest } from '#proto/gen/shoal';
-import type { AdmittedImage } from '#proto/gen/swarm';
-import { readRules, rulesText, type SignatureRules } from '#proto/model/images/signature-label';
 import {
   type Covered,
   counts,
@@ -20,7 +17,10 @@ import {
   isImageOf,
   noRules,
   type Verifier,
-} from '#proto/model/images/signatures';
+} from '#model/images/signatures';
+import { readRules, rulesText, type SignatureRules } from '#model/settings/types/signatures';
+import type { FindAdmittedRequest } from '#proto/gen/shoal';
+import type { AdmittedImage } from '#proto/gen/swarm';
 import { isIdOf } from '../match.ts';
 import { asList, asObject, asText, asTexts, parseJson } from '../registry-client/manifest.ts';
 import type { ImageInfo, Images } from '../types.ts';

@@ -1,6 +1,6 @@
 /** Checks a signature of cosign against a public key. No service of Sigstore is asked. */
 import { createPublicKey, type KeyObject, verify } from 'node:crypto';
-import { isSupportedKey } from '#proto/model/images/signature-label';
+import { isSupportedKey } from '#model/settings/types/signatures';
 
 export interface Signature {
   /** What was signed. */

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { encode } from '@msgpack/msgpack';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
-import type { LogOrigin } from '#proto/model/logging/log-origin';
+import type { LogOrigin } from '#model/logging/log-origin';
 import { createSink, type SinkDeps } from './create-sink.ts';
 import { parseMessagePack } from './testing/message-pack.ts';
 import type { SentLine } from './types.ts';

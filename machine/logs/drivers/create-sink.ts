@@ -2,12 +2,12 @@
 import { readFile } from 'node:fs/promises';
 import type { ConnectionOptions } from 'node:tls';
 import type { Random } from '#lib/random';
-import { parseFluentdOptions } from '#proto/model/logging/fluentd-options';
-import { parseGelfOptions } from '#proto/model/logging/gelf-options';
-import type { RemoteLogDriver } from '#proto/model/logging/log-driver';
-import { type LogOrigin, logAttributes, logTag } from '#proto/model/logging/log-origin';
-import type { LogOptions } from '#proto/model/logging/option-values';
-import { parseSyslogOptions, type SyslogSettings } from '#proto/model/logging/syslog-options';
+import { parseFluentdOptions } from '#model/logging/fluentd-options';
+import { parseGelfOptions } from '#model/logging/gelf-options';
+import type { RemoteLogDriver } from '#model/logging/log-driver';
+import { type LogOrigin, logAttributes, logTag } from '#model/logging/log-origin';
+import type { LogOptions } from '#model/logging/option-values';
+import { parseSyslogOptions, type SyslogSettings } from '#model/logging/syslog-options';
 import { FluentdSink } from './fluentd-sink.ts';
 import { StreamLink, type StreamLinkDeps } from './links/stream-link.ts';
 import { UdpLink } from './links/udp-link.ts';

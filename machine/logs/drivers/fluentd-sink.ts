@@ -1,7 +1,7 @@
 /** Sends lines to Fluentd and, if asked to, waits until it has acknowledged them. */
 import type { ConnectionOptions } from 'node:tls';
 import type { Random } from '#lib/random';
-import type { FluentdSettings } from '#proto/model/logging/fluentd-options';
+import type { FluentdSettings } from '#model/logging/fluentd-options';
 import { StreamLink, type StreamLinkDeps } from './links/stream-link.ts';
 import { acknowledgedChunks, type FluentdSource, fluentdMessage } from './protocols/fluentd.ts';
 import type { LogSink, SentLine } from './types.ts';

@@ -3,12 +3,8 @@ import { access } from 'node:fs/promises';
 import { within } from '#lib/clock';
 import { explain, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import {
-  isRemoteLogDriver,
-  type LogSettings,
-  localLogSocket,
-} from '#proto/model/logging/log-driver';
-import type { LogOrigin } from '#proto/model/logging/log-origin';
+import { isRemoteLogDriver, type LogSettings, localLogSocket } from '#model/logging/log-driver';
+import type { LogOrigin } from '#model/logging/log-origin';
 import type { LogCollector } from '../log-collector.ts';
 import { createSink, type SinkDeps } from './create-sink.ts';
 import { Forwarder } from './forwarder.ts';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { formatIp, ipBlockHas } from '#lib/ip/ip-block';
-import { hostNetworksMax } from '#proto/model/limits';
-import { ipv4Blocks } from '#proto/model/mesh/gateway-range';
+import { hostNetworksMax } from '#model/base/limits';
+import { ipv4Blocks } from '#model/network/gateway-range';
 import type { ObservedRoute } from '../kernel/objects.ts';
 import { hostNetworksOf } from './host-networks.ts';
 

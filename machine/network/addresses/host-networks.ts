@@ -5,8 +5,8 @@
 import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import { formatIpBlock, ipBlocksOverlap } from '#lib/ip/ip-block';
-import { hostNetworksMax } from '#proto/model/limits';
-import { ipv4Blocks, widenedTo } from '#proto/model/mesh/gateway-range';
+import { hostNetworksMax } from '#model/base/limits';
+import { ipv4Blocks, widenedTo } from '#model/network/gateway-range';
 import { localTable, type Snapshot } from '../kernel/objects.ts';
 import { hostLink } from '../names.ts';
 import { parseResolvConf } from '../resolver/resolv-conf.ts';

@@ -1,11 +1,11 @@
 /** Waits until no node sends new connections to a container that is to stop. */
 
 import type { Clock } from '#lib/clock';
+import { replacedDrainMs, replaces, requestsDrainMs } from '#model/edge/drain';
+import { isMesh } from '#model/network/network';
+import { findEndpoint, findService } from '#model/network/table-rows';
 import { EndpointState, type NetworkTable, type TableEndpoint } from '#proto/gen/shoal';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { replacedDrainMs, replaces, requestsDrainMs } from '#proto/model/edge/drain';
-import { isMesh } from '#proto/model/network';
-import { findEndpoint, findService } from '#proto/model/table-rows';
 import { type TableSource, waitForTables } from '../table-source.ts';
 
 /**

@@ -6,8 +6,8 @@
  */
 import type { Clock } from '#lib/clock';
 import { Pacer } from '#lib/pacer';
+import { servedServices } from '#model/network/served-services';
 import { EndpointState, type NetworkTable, type TableEndpoint } from '#proto/gen/shoal';
-import { servedServices } from '#proto/model/mesh/served-services';
 import { EndpointGroups } from '../rows/groups.ts';
 
 /** Some changes are written at once. In a long burst, writes take a twentieth of the time. */

@@ -3,7 +3,7 @@
  * lead to the containers and to the node, and the other ends of these links. Pure.
  */
 import { formatIpBlock, ipBlockSize } from '#lib/ip/ip-block';
-import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
+import { gatewayAddress6Of } from '#model/network/gateway-ipv6';
 import { localTable, type Snapshot } from '../kernel/objects.ts';
 import { loopbackUp, type Operation } from '../kernel/operations.ts';
 import * as names from '../names.ts';

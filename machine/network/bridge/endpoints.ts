@@ -9,8 +9,8 @@ import {
   parseIp,
   parseIpBlock,
 } from '#lib/ip/ip-block';
+import { hardwareAddress } from '#model/network/network';
 import { EndpointState, NetworkTable, TableEndpoint } from '#proto/gen/shoal';
-import { hardwareAddress } from '#proto/model/network';
 import { freeInterface } from '../attachment/interfaces.ts';
 import { requestedDevice } from './options.ts';
 import type { BridgeEndpoint, BridgeNetwork, BridgePool, EndpointRequest } from './types.ts';

@@ -8,10 +8,10 @@ import {
   ipBlockCovers,
   ipBlocksOverlap,
 } from '#lib/ip/ip-block';
+import { invalid, validateLabels } from '#model/base/validate';
+import { isEmpty, validateIpam, wantedPrefix } from '#model/checks/network';
+import { refuseUnknownLabels } from '#model/settings/validate';
 import { IPAMConfig, type NetworkSpec } from '#proto/gen/swarm';
-import { refuseUnknownLabels } from '#proto/model/settings/validate';
-import { invalid, validateLabels } from '#proto/model/validate/common';
-import { isEmpty, validateIpam, wantedPrefix } from '#proto/model/validate/network';
 import { blockOf, specialBlocks, takenBlocks } from '../addresses/local-block.ts';
 import type { Snapshot } from '../kernel/objects.ts';
 import { hostLink } from '../names.ts';

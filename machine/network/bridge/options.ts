@@ -4,9 +4,9 @@
  */
 import { isIPv4 } from 'node:net';
 import { ShoalError } from '#lib/errors';
-import { mtuOption } from '#proto/model/network';
-import { invalid } from '#proto/model/validate/common';
-import { validateMtu } from '#proto/model/validate/mtu';
+import { invalid } from '#model/base/validate';
+import { validateMtu } from '#model/checks/mtu';
+import { mtuOption } from '#model/network/network';
 import { shortId } from '../names.ts';
 import type { BridgeNetwork, InterfaceSettings } from './types.ts';
 

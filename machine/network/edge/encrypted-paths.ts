@@ -4,8 +4,8 @@
  */
 import type { Clock } from '#lib/clock';
 import { requireIpv4Block } from '#lib/ip/ip-block';
+import { wireguardSilenceText } from '#model/reasons/lacks';
 import type { TableNode } from '#proto/gen/shoal';
-import { wireguardSilenceText } from '#proto/model/reasons/lacks';
 import { ownAddress } from '../addresses/address-pool.ts';
 import { type OpenProbe, TunnelProber } from '../mesh/prober.ts';
 import type { WireguardPeer } from '../wireguard/desired.ts';

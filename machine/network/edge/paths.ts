@@ -1,10 +1,10 @@
 /** Tells the edge of this node how it reaches the tasks of its routes. */
 import { isIPv4, isIPv6 } from 'node:net';
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
+import { isEncryptedPath } from '#model/network/public-traffic';
+import { type Lack, messagesOf, moreNodes, silentWireguard } from '#model/reasons/lacks';
 import type { NetworkTable, TableEndpoint, TableNode } from '#proto/gen/shoal';
 import type { NodeFinding } from '#proto/gen/swarm';
-import { isEncryptedPath } from '#proto/model/mesh/public-traffic';
-import { type Lack, messagesOf, moreNodes, silentWireguard } from '#proto/model/reasons/lacks';
 import type { NodeNetwork } from '../gateway/node-network.ts';
 import type { PortRequest } from '../host-ports.ts';
 import { ByNodes } from '../mesh/by-nodes.ts';

@@ -3,8 +3,8 @@
  * let both have the port and send all clients to the container. Pure.
  */
 import { ShoalError } from '#lib/errors';
+import { edgePortInUse, type Lack } from '#model/reasons/lacks';
 import type { NetworkTable } from '#proto/gen/shoal';
-import { edgePortInUse, type Lack } from '#proto/model/reasons/lacks';
 import type { HostPorts, PortRequest } from '../host-ports.ts';
 import { isEdge } from './peers.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CommandResult, RunCommand } from '#lib/process/command';
-import { messagesOf } from '#proto/model/reasons/lacks';
+import { messagesOf } from '#model/reasons/lacks';
 import { findFirewalls } from './firewall.ts';
 import { parseIptables } from './parse-iptables.ts';
 import { parseNftRuleset } from './parse-nft.ts';

@@ -3,12 +3,7 @@
  * legacy ip_tables, which nftables does not show.
  */
 import type { RunCommand } from '#lib/process/command';
-import {
-  firewallDrops,
-  type Lack,
-  unreadIptables,
-  unreadNftables,
-} from '#proto/model/reasons/lacks';
+import { firewallDrops, type Lack, unreadIptables, unreadNftables } from '#model/reasons/lacks';
 import type { ReadProcNet } from '../listeners.ts';
 import { hostLink } from '../names.ts';
 import { parseIptables } from './parse-iptables.ts';

@@ -1,7 +1,7 @@
 /** Says what the gateway network needs on the node and in the sandbox, apart from endpoints. Pure. */
 
 import { ipBlockHas, parseIp, requireIpv4Block } from '#lib/ip/ip-block';
-import { gatewayAddress6Of, gatewaySubnet6Of } from '#proto/model/mesh/gateway-ipv6';
+import { gatewayAddress6Of, gatewaySubnet6Of } from '#model/network/gateway-ipv6';
 import { ownAddress } from '../addresses/address-pool.ts';
 import { localTable, type Route } from '../kernel/objects.ts';
 import * as names from '../names.ts';

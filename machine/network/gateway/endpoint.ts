@@ -1,5 +1,5 @@
 /** Says what the gateway network needs for one container: a namespace and a link. Pure. */
-import { hardwareAddress } from '#proto/model/network';
+import { hardwareAddress } from '#model/network/network';
 import { firstInterface } from '../attachment/interfaces.ts';
 import type { Address, Route } from '../kernel/objects.ts';
 import { type Operation, routedSubnet } from '../kernel/operations.ts';

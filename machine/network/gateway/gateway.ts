@@ -4,8 +4,8 @@
  */
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { deepEqual } from '#proto/model/equal';
-import type { Differences } from '#proto/model/mesh/verification';
+import { deepEqual } from '#model/base/equal';
+import type { Differences } from '#model/network/verification';
 import type { NetworkDefaultsDeps } from '../defaults.ts';
 import { type ExecutorDeps, NetworkExecutor } from '../executor.ts';
 import {

@@ -7,7 +7,7 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { asRepaired } from '#proto/model/mesh/verification';
+import { asRepaired } from '#model/network/verification';
 import {
   type AddressSource,
   type ChooseLocalBlock,

@@ -5,8 +5,8 @@
 import { isIPv6 } from 'node:net';
 import { ownLoopback } from '#lib/ip/own-loopback';
 import { privateSubnets } from '#lib/ip/public-address';
-import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
-import { encryptedTunnelPort } from '#proto/model/mesh/tunnel-ports';
+import { gatewayAddress6Of } from '#model/network/gateway-ipv6';
+import { encryptedTunnelPort } from '#model/network/tunnel-ports';
 import { isWholeFamily } from '../host-addresses.ts';
 import {
   bridgeGroup,

@@ -2,7 +2,7 @@
 import { explain } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
-import { asRepaired } from '#proto/model/mesh/verification';
+import { asRepaired } from '#model/network/verification';
 import {
   containerNamespace,
   type NamespaceOptions,

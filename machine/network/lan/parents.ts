@@ -3,7 +3,7 @@
  * name the node, the network, the parent and what to do.
  */
 import { refusal } from '#lib/errors';
-import { isInterfaceName, macvlanModes } from '#proto/model/network';
+import { isInterfaceName, macvlanModes } from '#model/network/network';
 import type { Snapshot } from '../kernel/objects.ts';
 import type { LanLink } from './desired.ts';
 

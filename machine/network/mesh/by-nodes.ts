@@ -2,8 +2,9 @@
  * Remembers what was derived from the nodes of a table. Most changes concern endpoints and keep the
  * array of nodes; with 1,000 nodes, deriving it all again would block the daemon for each of them.
  */
+
+import { deepEqual } from '#model/base/equal';
 import type { TableNode } from '#proto/gen/shoal';
-import { deepEqual } from '#proto/model/equal';
 
 export class ByNodes<T> {
   readonly #known = new WeakMap<object, { readonly inputs: unknown; readonly value: T }>();

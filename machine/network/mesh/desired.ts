@@ -10,11 +10,11 @@
 
 import { requireIpv4Block } from '#lib/ip/ip-block';
 import { isPublicAddress } from '#lib/ip/public-address';
+import { isRouted } from '#model/edge/routes';
+import { gatewaySubnet6Of } from '#model/network/gateway-ipv6';
+import { isEncryptedPath } from '#model/network/public-traffic';
+import { endpointKey, headOfTable, serviceKey } from '#model/network/table-rows';
 import type { NetworkTable, TableEndpoint, TableNode, TablePort } from '#proto/gen/shoal';
-import { isRouted } from '#proto/model/edge/routes';
-import { gatewaySubnet6Of } from '#proto/model/mesh/gateway-ipv6';
-import { isEncryptedPath } from '#proto/model/mesh/public-traffic';
-import { endpointKey, headOfTable, serviceKey } from '#proto/model/table-rows';
 import { ownAddress } from '../addresses/address-pool.ts';
 import type { Route, Rule } from '../kernel/objects.ts';
 import { hostAddress, resetRules, uplink, uplinkAddress, uplinkAddress6 } from '../names.ts';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { messagesOf } from '#model/reasons/lacks';
 import type { NetworkTable } from '#proto/gen/shoal';
 import {
   createNetworkTable,
@@ -10,7 +11,6 @@ import {
   createTableService,
   EndpointState,
 } from '#proto/gen/shoal';
-import { messagesOf } from '#proto/model/reasons/lacks';
 import { keepNoLink } from '../sandbox/difference.ts';
 import { nodeMark, nodeNumberMax, tunnelAddress, tunnelHardware } from '../sandbox/numbers.ts';
 import { emptyState } from '../sandbox/state.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { ipBlocksOverlap, requireIpv4Block } from '#lib/ip/ip-block';
-import { ipv4Blocks } from '#proto/model/mesh/gateway-range';
+import { ipv4Blocks } from '#model/network/gateway-range';
 import { joinedBlocks } from './node-blocks.ts';
 
 const blockAt = (at: number): string => `10.${240 + (at >> 7)}.${(at % 128) * 2}.0/23`;

@@ -3,8 +3,8 @@
  * gateway range, which machines elsewhere may use. Pure.
  */
 import { formatIpBlock, type IpBlock, ipBlockCovers } from '#lib/ip/ip-block';
+import { ipv4Blocks, widenedTo } from '#model/network/gateway-range';
 import type { TableNode } from '#proto/gen/shoal';
-import { ipv4Blocks, widenedTo } from '#proto/model/mesh/gateway-range';
 
 /** Joins neighbouring blocks, so that a thousand nodes need a few routes. */
 export function joinedBlocks(nodes: readonly Pick<TableNode, 'gatewaySubnet'>[]): string[] {

@@ -4,10 +4,10 @@
  */
 
 import { within } from '#lib/clock';
+import { nodeCondition, unchecked } from '#model/node/conditions';
+import { type Lack, lossyTunnel, moreNodes } from '#model/reasons/lacks';
 import type { NetworkTable, TableNode } from '#proto/gen/shoal';
 import type { NodeFinding } from '#proto/gen/swarm';
-import { nodeCondition, unchecked } from '#proto/model/node/conditions';
-import { type Lack, lossyTunnel, moreNodes } from '#proto/model/reasons/lacks';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import { ByNodes } from './by-nodes.ts';
 import { DoubtedNodes } from './doubted-nodes.ts';

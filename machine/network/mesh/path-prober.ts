@@ -6,8 +6,8 @@
 
 import type { Timer } from '#lib/clock';
 import { requireIpv4Block } from '#lib/ip/ip-block';
+import { deepEqual } from '#model/base/equal';
 import type { NetworkTable } from '#proto/gen/shoal';
-import { deepEqual } from '#proto/model/equal';
 import { ownAddress } from '../addresses/address-pool.ts';
 import { PathSearch, packetBytesMin } from './path-search.ts';
 import type { ProberDeps } from './prober.ts';

@@ -6,11 +6,11 @@
 
 import type { Clock, Timer } from '#lib/clock';
 import { requireIpv4Block } from '#lib/ip/ip-block';
+import { isEncryptedPath } from '#model/network/public-traffic';
+import { findNode } from '#model/network/table-rows';
+import { defaultTunnelPort, wireguardPort } from '#model/network/tunnel-ports';
+import { type Lack, silentTunnel } from '#model/reasons/lacks';
 import type { NetworkTable, TableEndpoint, TableNode } from '#proto/gen/shoal';
-import { isEncryptedPath } from '#proto/model/mesh/public-traffic';
-import { defaultTunnelPort, wireguardPort } from '#proto/model/mesh/tunnel-ports';
-import { type Lack, silentTunnel } from '#proto/model/reasons/lacks';
-import { findNode } from '#proto/model/table-rows';
 import { ownAddress } from '../addresses/address-pool.ts';
 import { EndpointGroups } from '../rows/groups.ts';
 import { ByNodes } from './by-nodes.ts';

@@ -5,8 +5,8 @@
  * so the task's node needs no rule. Only for TCP over IPv4. Pure.
  */
 import { isIPv4 } from 'node:net';
+import { endpointKey } from '#model/network/table-rows';
 import { EndpointState, type NetworkTable } from '#proto/gen/shoal';
-import { endpointKey } from '#proto/model/table-rows';
 import { hostAddress, taskPortMark } from '../names.ts';
 import { inKeyOrder, isReplica } from '../rows/backends.ts';
 import type { NftMap, NftTable } from '../sandbox/nft-table.ts';

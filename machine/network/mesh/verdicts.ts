@@ -1,8 +1,8 @@
 /** Knows on which other nodes a prober has no verdict, so that their problems do not end too early. */
 import type { Clock } from '#lib/clock';
+import { type FindingCode, peerReturnMs, unchecked } from '#model/node/conditions';
 import type { TableNode } from '#proto/gen/shoal';
 import type { NodeFinding } from '#proto/gen/swarm';
-import { type FindingCode, peerReturnMs, unchecked } from '#proto/model/node/conditions';
 
 /** A longer list would burden each registration in a large swarm, so it stands for all nodes. */
 const peersNamedMax = 32;

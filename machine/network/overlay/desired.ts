@@ -5,10 +5,10 @@
 
 import { isIPv6 } from 'node:net';
 import { parseIpBlock, requireIpv4Block } from '#lib/ip/ip-block';
+import { isEncryptedPath } from '#model/network/public-traffic';
+import { endpointKey, findNode, serviceKey } from '#model/network/table-rows';
+import { encryptedTunnelPort } from '#model/network/tunnel-ports';
 import type { NetworkTable, TableEndpoint, TableNode, TableService } from '#proto/gen/shoal';
-import { isEncryptedPath } from '#proto/model/mesh/public-traffic';
-import { encryptedTunnelPort } from '#proto/model/mesh/tunnel-ports';
-import { endpointKey, findNode, serviceKey } from '#proto/model/table-rows';
 import { ownAddress } from '../addresses/address-pool.ts';
 import { everyIpv4, everyIpv6 } from '../host-addresses.ts';
 import type { Address, Neighbour, TunnelEntry } from '../kernel/objects.ts';

@@ -5,9 +5,9 @@
 
 import { must } from '#lib/assert';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { deepEqual } from '#model/base/equal';
+import { asRepaired } from '#model/network/verification';
 import type { NetworkTable } from '#proto/gen/shoal';
-import { deepEqual } from '#proto/model/equal';
-import { asRepaired } from '#proto/model/mesh/verification';
 import { containersPerRound } from '../gateway/gateway.ts';
 import { loopbackUp } from '../kernel/operations.ts';
 import { shortId, shortIdOfLink } from '../names.ts';

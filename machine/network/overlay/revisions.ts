@@ -1,7 +1,7 @@
 /** Turns the changes of an overlay's table and containers into revisions of its namespace. */
 import { must } from '#lib/assert';
+import type { RowChange } from '#model/network/table-rows';
 import type { NetworkTable } from '#proto/gen/shoal';
-import type { RowChange } from '#proto/model/table-rows';
 import { shortId } from '../names.ts';
 import { backendsOf, replicasOf } from '../rows/backends.ts';
 import { bothSides, Groups } from '../rows/groups.ts';

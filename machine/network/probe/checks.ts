@@ -1,6 +1,6 @@
 /** Lists the features of the kernel that networks need, and how each is tested. */
 
-import type { KernelCode } from '#proto/model/reasons/kernel-features';
+import type { KernelCode } from '#model/reasons/kernel-features';
 import type { LinkType, Operation } from '../kernel/operations.ts';
 
 /** The kernel has the feature if it accepts the operations in an empty namespace. */

@@ -3,7 +3,7 @@ import { type TestContext, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { messagesOf } from '#proto/model/reasons/lacks';
+import { messagesOf } from '#model/reasons/lacks';
 import { attemptsMax, NodeProbe, patienceMs, repeatPeriodMs } from './node-probe.ts';
 import { ProbedNode } from './testing/probed-node.ts';
 

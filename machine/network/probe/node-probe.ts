@@ -5,10 +5,10 @@
 import { type Clock, pause } from '#lib/clock';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { unchecked } from '#model/node/conditions';
+import { isKernelCode, kernelFeatures } from '#model/reasons/kernel-features';
+import type { Lack, LackCode } from '#model/reasons/lacks';
 import type { NodeFinding } from '#proto/gen/swarm';
-import { unchecked } from '#proto/model/node/conditions';
-import { isKernelCode, kernelFeatures } from '#proto/model/reasons/kernel-features';
-import type { Lack, LackCode } from '#proto/model/reasons/lacks';
 import type { NamespaceOptions } from '../names.ts';
 import { BootCache } from './boot-cache.ts';
 import {

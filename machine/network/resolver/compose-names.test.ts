@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import * as fc from 'fast-check';
 import { seededRandom } from '#lib/random';
+import { stackLabel } from '#model/access/roles';
+import { composeNamesOf, containerNameLabel, linksLabel } from '#model/network/compose-names';
 import { EndpointState, type NetworkTable, TableEndpoint, TableService } from '#proto/gen/shoal';
 import { Annotations, ContainerSpec, HealthConfig } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
-import { composeNamesOf, containerNameLabel, linksLabel } from '#proto/model/compose-names';
 import { resolve } from './answer.ts';
 import { checkedNamesOf } from './directory/checked-names.ts';
 import {

@@ -3,14 +3,14 @@
  * names. The index is built for the first question, and then follows the table's changes.
  */
 import { isIPv6 } from 'node:net';
+import { slotMark } from '#model/network/compose-names';
+import { endpointKey, serviceKey } from '#model/network/table-rows';
 import {
   EndpointState,
   type NetworkTable,
   type TableEndpoint,
   type TableService,
 } from '#proto/gen/shoal';
-import { slotMark } from '#proto/model/compose-names';
-import { endpointKey, serviceKey } from '#proto/model/table-rows';
 import { inKeyOrder, isReplica } from '../rows/backends.ts';
 import { Groups, type Replacement } from '../rows/groups.ts';
 import { labelBytesMax, serviceTtlSeconds, taskTtlSeconds } from './limits.ts';

@@ -1,6 +1,7 @@
 /** Indexes the rows of a table by something other than their key, and follows their changes. */
+
+import { diffTables, endpointKey, type RowChange } from '#model/network/table-rows';
 import type { NetworkTable, TableEndpoint } from '#proto/gen/shoal';
-import { diffTables, endpointKey, type RowChange } from '#proto/model/table-rows';
 
 export type Replacement<T> = Pick<RowChange<T>, 'before' | 'now'>;
 

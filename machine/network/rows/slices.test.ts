@@ -6,6 +6,7 @@ import { must } from '#lib/assert';
 import { isShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { changeTable } from '#model/network/table-rows';
 import {
   createNetworkTable,
   createTableEndpoint,
@@ -18,7 +19,6 @@ import {
   type TableChange,
   type TableEndpoint,
 } from '#proto/gen/shoal';
-import { changeTable } from '#proto/model/table-rows';
 import { runs } from '#test/support/runs';
 import { NetworkExecutor } from '../executor.ts';
 import { ModelKernel } from '../kernel/testing/model-kernel.ts';

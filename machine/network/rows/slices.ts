@@ -3,7 +3,7 @@
  * states of the two slices differ exactly as those of the two whole tables do, because a slice has
  * all rows that have a say in an entry of the kernel that may change.
  */
-import type { NetworkTable, TableEndpoint, TableNode, TableService } from '#proto/gen/shoal';
+
 import {
   diffTables,
   endpointKey,
@@ -12,7 +12,8 @@ import {
   type RowChange,
   serviceKey,
   type TableDiff,
-} from '#proto/model/table-rows';
+} from '#model/network/table-rows';
+import type { NetworkTable, TableEndpoint, TableNode, TableService } from '#proto/gen/shoal';
 import { isServing } from './backends.ts';
 import { bothSides, Groups } from './groups.ts';
 

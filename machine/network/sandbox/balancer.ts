@@ -3,8 +3,9 @@
  * or by the client's address for services with session affinity. During a release, a first rule
  * takes the canary's share.
  */
+
+import { sideWeights } from '#model/release/weights';
 import type { TableRelease } from '#proto/gen/shoal';
-import { sideWeights } from '#proto/model/release/weights';
 import { describeBalancer } from '../kernel/describe.ts';
 import type { Backend, Balancer } from '../kernel/operations.ts';
 import { type Target, targetPrefix } from './nft-table.ts';

@@ -3,7 +3,7 @@
  * a network.
  */
 import { assert } from '#lib/assert';
-import { addressOfNumber } from '#proto/model/mesh/node-addresses';
+import { addressOfNumber } from '#model/network/node-addresses';
 
 /** 169.254.255.254 is the next hop for answers on all nodes (see mesh/desired.ts). */
 export const nodeNumberMax = 250 * 256 - 1;

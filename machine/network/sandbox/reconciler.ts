@@ -6,7 +6,7 @@
  */
 import { explain, isShoalError, type ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
-import { renderDifferences } from '#proto/model/mesh/verification';
+import { renderDifferences } from '#model/network/verification';
 import type { NetworkExecutor } from '../executor.ts';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { ConnectionsOperation } from '../kernel/operations.ts';

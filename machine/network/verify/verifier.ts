@@ -6,8 +6,8 @@
 import type { Clock } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import { parseDifferences, renderDifferences } from '#model/network/verification';
 import type { NetworkTable } from '#proto/gen/shoal';
-import { parseDifferences, renderDifferences } from '#proto/model/mesh/verification';
 import type { RepairSchedule, ScheduledRepair } from '../repair-schedule.ts';
 import type { TableSource } from '../table-source.ts';
 import { firstCheckMs } from './change-monitor.ts';

@@ -10,10 +10,10 @@
 
 import { isIP, isIPv6 } from 'node:net';
 import { parseIpBlock } from '#lib/ip/ip-block';
+import { isEncryptedPath } from '#model/network/public-traffic';
+import { encryptedTunnelPort, wireguardPort } from '#model/network/tunnel-ports';
+import { isWireguardKey } from '#model/network/wireguard';
 import type { NetworkTable, TableNode } from '#proto/gen/shoal';
-import { isEncryptedPath } from '#proto/model/mesh/public-traffic';
-import { encryptedTunnelPort, wireguardPort } from '#proto/model/mesh/tunnel-ports';
-import { isWireguardKey } from '#proto/model/wireguard';
 import { edgePeers } from '../edge/peers.ts';
 import type { Refusal } from '../mesh/prober.ts';
 import { hostLink } from '../names.ts';

@@ -7,7 +7,7 @@ import { inspect } from 'node:util';
 import { systemDisk as disk } from '#lib/disk/system-disk';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
-import { isWireguardKey } from '#proto/model/wireguard';
+import { isWireguardKey } from '#model/network/wireguard';
 import { keyPath, loadKey, WireguardKey } from './key.ts';
 
 const random = seededRandom(1);

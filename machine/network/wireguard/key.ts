@@ -11,7 +11,7 @@ import { writeDurable } from '#lib/disk/durable';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { isWireguardKey } from '#proto/model/wireguard';
+import { isWireguardKey } from '#model/network/wireguard';
 
 /** The bytes before the 32 bytes of a private X25519 key in its DER form (RFC 8410). */
 const derPrefix = Buffer.from('302e020100300506032b656e04220420', 'hex');

@@ -4,7 +4,7 @@
  */
 import { explain, ShoalError } from '#lib/errors';
 import { readPeerStates } from '#lib/ip/tcp-table';
-import { isProviderAddress, newAddressAdvice } from '#proto/model/mesh/node-addresses';
+import { isProviderAddress, newAddressAdvice } from '#model/network/node-addresses';
 import type { Kernel } from '../kernel/kernel.ts';
 import type { ReadProcNet } from '../listeners.ts';
 import { observeNodeLink } from '../sandbox/observe.ts';

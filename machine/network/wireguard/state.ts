@@ -3,7 +3,7 @@
  * `wg syncconf` repairs.
  */
 import type { RunCommand } from '#lib/process/command';
-import { wireguardPort } from '#proto/model/mesh/tunnel-ports';
+import { wireguardPort } from '#model/network/tunnel-ports';
 import { isSameList } from '../sandbox/nft-table.ts';
 import { allowedIps, type DesiredWireguard, type WireguardPeer } from './desired.ts';
 

@@ -5,8 +5,8 @@
  */
 import type { Timer } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { closedPaths, type Lack } from '#model/reasons/lacks';
 import type { NetworkTable, TableNode } from '#proto/gen/shoal';
-import { closedPaths, type Lack } from '#proto/model/reasons/lacks';
 import { encryptedHostOf } from '../edge/peers.ts';
 import type { Operation } from '../kernel/operations.ts';
 import type { OpenProbe } from '../mesh/prober.ts';

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import { type Clock, type Timer, within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { ignoreRejection, Wakeup } from '#lib/signal';
-import { sigkill, signalNumber } from '#proto/model/kernel/signals';
+import { sigkill, signalNumber } from '#model/kernel/signals';
 import { Attachments } from '../../pipes/attachments.ts';
 import { refusedError, requireConnectable } from '../connection.ts';
 import type { ProcessStreams, TerminalSize } from '../process.ts';

@@ -10,7 +10,7 @@ import type { Disk } from '#lib/disk/disk';
 import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 import { abortable } from '#lib/signal';
-import { sigkill, signalNumber } from '#proto/model/kernel/signals';
+import { sigkill, signalNumber } from '#model/kernel/signals';
 import { MemoryContent } from '../../images/content/testing/memory-content.ts';
 import { fullName, isIdOf, matchImages } from '../../images/match.ts';
 import { parseReference, referenceName } from '../../images/registry-client/reference.ts';

@@ -8,7 +8,7 @@ import { systemDisk } from '#lib/disk/system-disk';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { discardedKeptMs } from '#proto/model/volumes/anonymous';
+import { discardedKeptMs } from '#model/volumes/anonymous';
 import type { ContainerInfo } from '../../runtime/types.ts';
 import { LocalVolumes, type Volume } from '../volumes.ts';
 import { anonymousVolumeName, isDiscarded } from './anonymous-volumes.ts';

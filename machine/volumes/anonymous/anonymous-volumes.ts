@@ -3,7 +3,7 @@
  * the task's end. The copy keeps its name, because the ended container still mounts it.
  */
 import { createHash } from 'node:crypto';
-import { anonymousLabel } from '#proto/model/volumes/report';
+import { anonymousLabel } from '#model/volumes/report';
 import { asideOf, type Origin, recordOf, type Volume, type VolumeRecord } from '../records.ts';
 import type { ShelfDeps } from '../work/shelf.ts';
 

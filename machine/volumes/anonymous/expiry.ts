@@ -6,7 +6,7 @@ import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { abortable } from '#lib/signal';
-import { discardedKeptMs } from '#proto/model/volumes/anonymous';
+import { discardedKeptMs } from '#model/volumes/anonymous';
 import type { Containers } from '../../runtime/types.ts';
 import type { Volume } from '../records.ts';
 import { containersWith } from '../volume-users.ts';

@@ -15,7 +15,7 @@ import {
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { sha256Hex } from '#lib/sha256';
-import type { Owner } from '#proto/model/files/archive';
+import type { Owner } from '#model/files/archive';
 import { withBench } from '../testing/archive-bench.ts';
 import { archiveOf, asRoot, volumeIn } from '../testing/carried-bench.ts';
 import { readMark, writeMark } from './marks.ts';

@@ -6,7 +6,7 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import { atPath, entryPath, FileError, makeDirectories, toBytes } from '#lib/files/walk';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { sha256Hex } from '#lib/sha256';
-import { type ArchiveEntry, type Owner, unpackArchive } from '#proto/model/files/archive';
+import { type ArchiveEntry, type Owner, unpackArchive } from '#model/files/archive';
 import type { ContainerInfo, MountRequest, Runtime } from '../../runtime/types.ts';
 import type { Volume } from '../records.ts';
 import { containersWith } from '../volume-users.ts';

@@ -10,7 +10,7 @@ import { entryPath, pathOnly, toBytes } from '#lib/files/walk';
 import { sha256Hex } from '#lib/sha256';
 import { settleAll } from '#lib/signal';
 import { slices } from '#lib/slices';
-import { type ArchiveEntry, archiveBytesMax, archiveEntriesMax } from '#proto/model/files/archive';
+import { type ArchiveEntry, archiveBytesMax, archiveEntriesMax } from '#model/files/archive';
 
 /** The kind and the digest of each file and link, by its path as a byte string. */
 export type Listing = ReadonlyMap<string, string>;

@@ -3,7 +3,7 @@
  * until a program writes to it. From then on it holds data, and no file in it is replaced: even an
  * unchanged one may belong to a database whose other files have changed.
  */
-import type { Owner } from '#proto/model/files/archive';
+import type { Owner } from '#model/files/archive';
 import { noContent } from './content.ts';
 
 /** What a volume remembers of the archives that tasks have brought. */

@@ -6,7 +6,7 @@ import { closeSync, constants, ftruncateSync, openSync, readSync, writeSync } fr
 import { open } from 'node:fs/promises';
 import { hasCode, unlessMissing } from '#lib/errors';
 import { pathOnly } from '#lib/files/walk';
-import { archiveBytesMax } from '#proto/model/files/archive';
+import { archiveBytesMax } from '#model/files/archive';
 import { lineOf } from './content.ts';
 
 /** A program has `changed` the file since it was listed. An `unfit` entry must be replaced. */

@@ -2,7 +2,7 @@
 
 import { fromBytes } from '#lib/files/walk';
 import { sha256Hex } from '#lib/sha256';
-import type { ArchiveEntry } from '#proto/model/files/archive';
+import type { ArchiveEntry } from '#model/files/archive';
 import { contentOf, type Listing, lineOf } from './content.ts';
 import type { Mark } from './decide.ts';
 

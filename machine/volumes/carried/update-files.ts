@@ -27,7 +27,7 @@ import {
   toBytes,
   walk,
 } from '#lib/files/walk';
-import type { ArchiveEntry, Owner } from '#proto/model/files/archive';
+import type { ArchiveEntry, Owner } from '#model/files/archive';
 import type { MountRequest } from '../../runtime/types.ts';
 import { type Listing, listingOf } from './content.ts';
 import { writablePaths } from './held.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isBrokenLink } from '#proto/model/volumes/transfer';
+import { isBrokenLink } from '#model/volumes/transfer';
 import { Complaints } from './complaints.ts';
 
 const vanished = 'file has vanished: "/from/tmp/x"\n';

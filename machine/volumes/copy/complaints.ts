@@ -1,6 +1,6 @@
 /** Judges what the programs of a pass have written to their standard error. */
 import { ShoalError } from '#lib/errors';
-import { brokenLink } from '#proto/model/volumes/transfer';
+import { brokenLink } from '#model/volumes/transfer';
 import type { Pass } from './types.ts';
 
 /** The first lines tell the reason; a broken disk causes one for each file. */

@@ -20,7 +20,7 @@ import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
-import { brokenLink } from '#proto/model/volumes/transfer';
+import { brokenLink } from '#model/volumes/transfer';
 import { Batches, forThisTurn } from './batches.ts';
 import { writeTo } from './streams.ts';
 import type { AwaitedLink, DirectLink, DirectLinks, LinkOffer } from './types.ts';

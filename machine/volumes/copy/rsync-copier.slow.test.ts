@@ -3,7 +3,7 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { isBrokenLink } from '#proto/model/volumes/transfer';
+import { isBrokenLink } from '#model/volumes/transfer';
 import { type Route, skipWithoutRsync as skip, withCopyBench } from './testing/copy-bench.ts';
 import type { PassProgress } from './types.ts';
 

@@ -1,6 +1,6 @@
 /** Reads and writes streams of bytes with backpressure. */
 import type { Writable } from 'node:stream';
-import { brokenLink } from '#proto/model/volumes/transfer';
+import { brokenLink } from '#model/volumes/transfer';
 
 /** Resolves when the stream no longer needs the bytes: to true, or to false if it is closed. */
 export function writeTo(stream: Writable, bytes: Uint8Array): Promise<boolean> {

@@ -8,7 +8,7 @@ import { explain, isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { ignoreRejection } from '#lib/signal';
-import { deepEqual } from '#proto/model/equal';
+import { deepEqual } from '#model/base/equal';
 import { discover, type FoundPlugin } from './discovery.ts';
 import { type DriverEndpoint, quickMs, UnsentError, VolumeDriver } from './driver.ts';
 import type { PluginHost } from './host.ts';

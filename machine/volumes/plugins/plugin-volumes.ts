@@ -11,7 +11,7 @@ import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { abortable } from '#lib/signal';
-import { deepEqual } from '#proto/model/equal';
+import { deepEqual } from '#model/base/equal';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import type { ContainerInfo, Runtime } from '../../runtime/types.ts';
 import type { VolumeDemands } from '../requests.ts';

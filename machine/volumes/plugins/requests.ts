@@ -2,9 +2,9 @@
 import { ShoalError } from '#lib/errors';
 import type { Fields } from '#lib/objects';
 import { printable } from '#lib/text/printable';
+import { nodeCondition } from '#model/node/conditions';
+import { anonymousLabel } from '#model/volumes/report';
 import type { NodeCondition } from '#proto/gen/swarm';
-import { nodeCondition } from '#proto/model/node/conditions';
-import { anonymousLabel } from '#proto/model/volumes/report';
 import type { VolumeRecord } from '../records.ts';
 import type { VolumeRequest } from '../requests.ts';
 import type { DriverVolume, VolumeDriver, VolumeScope } from './driver.ts';

@@ -4,7 +4,7 @@ import { join, posix } from 'node:path';
 import { systemDisk } from '#lib/disk/system-disk';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { type ArchiveEntry, type Owner, packArchive } from '#proto/model/files/archive';
+import { type ArchiveEntry, type Owner, packArchive } from '#model/files/archive';
 import type { ContainerRequest, MountRequest } from '../../runtime/types.ts';
 import { CarriedVolumes, type VolumeUse } from '../carried/carried-volumes.ts';
 import { Fences } from '../work/fences.ts';

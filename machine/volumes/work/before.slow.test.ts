@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
-import { withCheckedPipes } from '#proto/model/backups/pipes';
-import { shellFor } from '#proto/model/backups/shell';
+import { withCheckedPipes } from '#model/backups/pipes';
+import { shellFor } from '#model/backups/shell';
 
 function run(command: string, PATH = '/usr/bin:/bin') {
   const [program = '', ...args] = shellFor(command);

@@ -3,7 +3,7 @@ import type { DiskSpace } from '#lib/disk/space';
 import { ShoalError } from '#lib/errors';
 import { humanMemory } from '#lib/text/memory';
 import { printable } from '#lib/text/printable';
-import { isNodeLocal } from '#proto/model/volumes/data-mounts';
+import { isNodeLocal } from '#model/volumes/data-mounts';
 import { type AsideKind, asideOf, namePattern, type Tracking, type Volume } from '../records.ts';
 import type { NamedVolume, Work } from './fences.ts';
 

@@ -1,7 +1,7 @@
 /** Finds the containers that keep volumes from being moved or replaced. */
 import { posix } from 'node:path';
 import { ShoalError } from '#lib/errors';
-import { taskIdLabel } from '#proto/model/task-name';
+import { taskIdLabel } from '#model/base/task-name';
 import type { ContainerInfo } from '../../runtime/types.ts';
 import type { WorkDeps } from './types.ts';
 

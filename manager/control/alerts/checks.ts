@@ -2,7 +2,6 @@
 import { ShoalError } from '#lib/errors';
 import { addressIn, addressOf } from '#manager/health/alerts/address';
 import type { ReadTx } from '#manager/state/store/types';
-import type { ClusterSpec, Secret } from '#proto/gen/swarm';
 import {
   destinations,
   destinationsUsing,
@@ -10,10 +9,11 @@ import {
   secretNameOf,
   secretSettings,
   swarmLabels,
-} from '#proto/model/alerts/records';
-import { parseLabel } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
-import { hasSameTopic } from '#proto/model/settings/validate';
+} from '#model/alerts/records';
+import { parseLabel } from '#model/settings/read';
+import { settings } from '#model/settings/table';
+import { hasSameTopic } from '#model/settings/validate';
+import type { ClusterSpec, Secret } from '#proto/gen/swarm';
 
 export function refuseBadAlertSettings(view: ReadTx, { annotations }: ClusterSpec): void {
   const labels = annotations?.labels ?? {};

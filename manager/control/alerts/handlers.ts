@@ -4,8 +4,7 @@ import { printable } from '#lib/text/printable';
 import { addressOf } from '#manager/health/alerts/address';
 import { isMuted, receiverProblemId } from '#manager/health/alerts/decide';
 import type { ReadTx } from '#manager/state/store/types';
-import type { Alert, AlertDestination, AlertMute, Problem } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
+import { stackOf } from '#model/access/roles';
 import {
   alertFailures,
   alertLedgers,
@@ -15,9 +14,10 @@ import {
   ledgerKey,
   secretNameOf,
   swarmLabels,
-} from '#proto/model/alerts/records';
-import { openProblems } from '#proto/model/problems';
-import { msOfDuration, msOfTimestamp, timestampOfMs } from '#proto/model/time';
+} from '#model/alerts/records';
+import { msOfDuration, msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { openProblems } from '#model/problems/open';
+import type { Alert, AlertDestination, AlertMute, Problem } from '#proto/gen/swarm';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 
 /** A mute that is forgotten must end by itself. */

@@ -18,6 +18,7 @@ import { backupOf } from '#manager/data/backups/snapshots';
 import { backupStatus, imageWarning } from '#manager/data/backups/status';
 import { unusedVolumeIds } from '#manager/data/volumes/guard';
 import type { ReadTx } from '#manager/state/store/types';
+import { backupTargets, chooseTarget, targetName } from '#model/backups/targets';
 import {
   type BackupTarget,
   type GetBackupResponse,
@@ -28,7 +29,6 @@ import {
   RunBackupResponse,
   VolumeOperationStatus,
 } from '#proto/gen/swarm';
-import { backupTargets, chooseTarget, targetName } from '#proto/model/backups/targets';
 import { requireId } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { requireKeeper } from './keeper.ts';

@@ -9,6 +9,7 @@ import {
   type Settings,
   type Start,
 } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
+import { defersTasks, isRestricted, loadKeyOf, putRebuild, rebuildIn } from '#model/rebuild/record';
 import {
   AdvanceRebuildRequest,
   AdvanceRebuildRequestStep,
@@ -17,7 +18,6 @@ import {
   RebuildVolumeOutcome as Outcome,
   RunBackupRequest,
 } from '#proto/gen/swarm';
-import { defersTasks, isRestricted, loadKeyOf, putRebuild, rebuildIn } from '#proto/model/rebuild';
 import { runs } from '#test/support/runs';
 import { context, createFixture, errorWith } from '../testing/fixture.ts';
 import { LostSwarm, restoredOffset } from '../testing/lost-swarm.ts';

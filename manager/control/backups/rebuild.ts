@@ -7,6 +7,9 @@ import { beginRecoveries, withOutcomes, withoutVolumes } from '#manager/data/reb
 import { planRetry, withRetried } from '#manager/data/rebuild/retry';
 import { statusOfRebuild } from '#manager/data/rebuild/status';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { isLost } from '#model/node/basics';
+import { ownMachine, putRebuild, rebuildIn } from '#model/rebuild/record';
+import { openOperations } from '#model/volumes/operations';
 import {
   type AdvanceRebuildRequest,
   type Rebuild,
@@ -15,9 +18,6 @@ import {
   type RebuildVolume,
   AdvanceRebuildRequestStep as Step,
 } from '#proto/gen/swarm';
-import { isLost } from '#proto/model/node/basics';
-import { ownMachine, putRebuild, rebuildIn } from '#proto/model/rebuild';
-import { openOperations } from '#proto/model/volumes/operations';
 import { dropNode } from '../node/removal.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { statusOf } from '../volumes/status.ts';

@@ -1,8 +1,8 @@
 /** Keeps the secrets of backup targets usable. */
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { accessTo, secretNamesOf, targetName, targetsUsing } from '#model/backups/targets';
 import type { BackupTargetSpec, Secret, SecretSpec } from '#proto/gen/swarm';
-import { accessTo, secretNamesOf, targetName, targetsUsing } from '#proto/model/backups/targets';
 import type { ControlDeps } from '../types.ts';
 
 /** Throws `invalid_argument`, as for a secret that tasks use. */

@@ -4,17 +4,11 @@ import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import { serviceName } from '#manager/data/backups/configured';
 import { clusterIdOf } from '#manager/data/backups/snapshots';
+import { backupTargetsMax, validateTargetSpec } from '#manager/data/backups/target-spec';
 import type { ReadTx } from '#manager/state/store/types';
-import {
-  BackupTarget,
-  BackupTargetResponse,
-  type BackupTargetSpec,
-  TargetCheck,
-} from '#proto/gen/swarm';
-import { mountsWithBackups } from '#proto/model/backups/labels';
-import { backupPolicyOf } from '#proto/model/backups/policy';
-import { imagesIn, removeSavedImage } from '#proto/model/backups/saved-images';
-import { backupTargetsMax, validateTargetSpec } from '#proto/model/backups/target-spec';
+import { mountsWithBackups } from '#model/backups/labels';
+import { backupPolicyOf } from '#model/backups/policy';
+import { imagesIn, removeSavedImage } from '#model/backups/saved-images';
 import {
   accessTo,
   backupTargets,
@@ -24,11 +18,17 @@ import {
   requireTarget,
   secretNamesOf,
   targetName,
-} from '#proto/model/backups/targets';
-import { deepEqual } from '#proto/model/equal';
-import { hostnameOf } from '#proto/model/node/basics';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
-import { verbOf, volumeNamesOf } from '#proto/model/volumes/operations';
+} from '#model/backups/targets';
+import { deepEqual } from '#model/base/equal';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { hostnameOf } from '#model/node/basics';
+import { verbOf, volumeNamesOf } from '#model/volumes/operations';
+import {
+  BackupTarget,
+  BackupTargetResponse,
+  type BackupTargetSpec,
+  TargetCheck,
+} from '#proto/gen/swarm';
 import type { ControlDeps } from '../types.ts';
 import { requireKeeper } from './keeper.ts';
 import { refuseIndirectSecrets } from './secrets.ts';

@@ -3,19 +3,19 @@
 import { ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import { type Bundle, readCertificates } from '#lib/tls/bundle';
+import { readAcmeSettings } from '#manager/model/acme-settings';
 import type { ReadTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { rfc3339, timestampOfMs } from '#model/base/time';
+import { dashboardIn } from '#model/dashboard/site';
+import { namedRoutesOf } from '#model/edge/named-routes';
+import { certificateSecretOf, routedHosts, routesOf } from '#model/edge/routes';
+import { bundleIn, secretCertificate } from '#model/edge/secret-certificate';
+import { secretNamed } from '#model/secrets/named';
+import { invalidLabel, parseLabel } from '#model/settings/read';
+import { settings } from '#model/settings/table';
+import { hasSameTopic } from '#model/settings/validate';
 import type { ClusterSpec, Secret, Service, ServiceSpec } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { dashboardIn } from '#proto/model/dashboard/site';
-import { readAcmeSettings } from '#proto/model/edge/acme-settings';
-import { namedRoutesOf } from '#proto/model/edge/named-routes';
-import { certificateSecretOf, routedHosts, routesOf } from '#proto/model/edge/routes';
-import { bundleIn, secretCertificate } from '#proto/model/edge/secret-certificate';
-import { secretNamed } from '#proto/model/secrets/named';
-import { invalidLabel, parseLabel } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
-import { hasSameTopic } from '#proto/model/settings/validate';
-import { rfc3339, timestampOfMs } from '#proto/model/time';
 
 /** The issuer's clock may be ahead by this much. */
 const skewMsMax = 300_000;

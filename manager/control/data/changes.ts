@@ -2,9 +2,9 @@
 
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { validateLabels } from '#model/base/validate';
+import { refusedAs } from '#model/reasons/refusals';
 import type { Annotations, Driver } from '#proto/gen/swarm';
-import { refusedAs } from '#proto/model/reasons/refusals';
-import { validateLabels } from '#proto/model/validate/common';
 import { refuseUsedInDocker } from '../takeover/refusals.ts';
 
 export type DataKind = 'secret' | 'config';

@@ -1,12 +1,12 @@
 /** Refuses a secret for DNS challenges that the leader could not use at its next order. */
 import { explain, ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { readDnsSecret } from '#manager/traffic/certificates/acme-secret';
+import { swarmLabels } from '#model/alerts/records';
+import { secretNamed } from '#model/secrets/named';
+import { parseLabel, readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
 import type { ClusterSpec, Secret } from '#proto/gen/swarm';
-import { swarmLabels } from '#proto/model/alerts/records';
-import { readDnsSecret } from '#proto/model/edge/acme-secret';
-import { secretNamed } from '#proto/model/secrets/named';
-import { parseLabel, readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
 
 const { acmeDns, acmeDnsSecret } = settings;
 

@@ -4,8 +4,8 @@
  */
 
 import { newId } from '#lib/ids';
+import { validateConfigSpec, validateSecretSpec } from '#model/checks/data';
 import { Config, Secret } from '#proto/gen/swarm';
-import { validateConfigSpec, validateSecretSpec } from '#proto/model/validate/data';
 import { refuseBadAlertSecret, refuseUsedForAlerts } from '../alerts/checks.ts';
 import { refuseLockout, refuseUsedByTargets } from '../backups/secrets.ts';
 import { refuseBadGitSecret, refuseUsedForGit } from '../git/secrets.ts';

@@ -2,9 +2,9 @@
 
 import { ShoalError } from '#lib/errors';
 import type { Objects, ReadTx, Store, TableView } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { validateSettings } from '#model/settings/validate';
 import type { Version } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { validateSettings } from '#proto/model/settings/validate';
 import { type CommonFilters, hasLabels, matchesFilters } from '../filters.ts';
 import { isCurrent, requireId, requireObject, requireVersion } from '../request.ts';
 import { type DataKind, type DataSpec, refuseUsed, withNewLabels } from './changes.ts';

@@ -1,11 +1,11 @@
 /** Refuses a secret that cannot be the login at Prometheus. It may be named before it exists. */
 
 import type { ReadTx } from '#manager/state/store/types';
+import { loginHeaders } from '#manager/tasks/autoscale/prometheus-login';
+import { swarmLabels } from '#model/alerts/records';
+import { secretNamed } from '#model/secrets/named';
+import { settings } from '#model/settings/table';
 import type { ClusterSpec, Secret } from '#proto/gen/swarm';
-import { swarmLabels } from '#proto/model/alerts/records';
-import { secretNamed } from '#proto/model/secrets/named';
-import { loginHeaders } from '#proto/model/secrets/prometheus-login';
-import { settings } from '#proto/model/settings/table';
 
 const label = settings.prometheusSecret.name;
 

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
 import { ShoalError } from '#lib/errors';
+import { versionName } from '#model/secrets/data-version';
+import { settings } from '#model/settings/table';
 import {
   Annotations,
   type Config,
@@ -16,8 +18,6 @@ import {
   UpdateServiceRequest,
   UpdateServiceRequestRollback,
 } from '#proto/gen/swarm';
-import { versionName } from '#proto/model/revision/data-version';
-import { settings } from '#proto/model/settings/table';
 import { runs } from '#test/support/runs';
 import {
   context,

@@ -4,15 +4,10 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { Objects, ReadTx, TableView, WriteTx } from '#manager/state/store/types';
-import { deepEqual } from '#proto/model/equal';
-import {
-  answersTo,
-  replacedName,
-  versionName,
-  versionNumber,
-} from '#proto/model/revision/data-version';
-import { hasVariables } from '#proto/model/secrets/decrypted';
-import { type Labels, settings } from '#proto/model/settings/table';
+import { deepEqual } from '#model/base/equal';
+import { answersTo, replacedName, versionName, versionNumber } from '#model/secrets/data-version';
+import { hasVariables } from '#model/secrets/decrypted';
+import { type Labels, settings } from '#model/settings/table';
 import type { DataKind, DataSpec } from './changes.ts';
 
 /** The data of two objects in one transaction. Labels and the rest fit into the same log entry. */

@@ -1,11 +1,11 @@
 /** Checks the secrets that routes take their users from. */
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { optionsOf } from '#model/edge/options';
+import { usersIn } from '#model/edge/users';
+import { invalidLabel } from '#model/settings/read';
+import { settings } from '#model/settings/table';
 import type { Secret, ServiceSpec } from '#proto/gen/swarm';
-import { optionsOf } from '#proto/model/edge/options';
-import { usersIn } from '#proto/model/edge/users';
-import { invalidLabel } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
 import { restorableSpecOf } from '../service/routes.ts';
 import { shortNameProblem } from './certificate-checks.ts';
 

@@ -6,9 +6,9 @@ import { requireOwn } from '#manager/state/history/course';
 import type { DeploymentLogs } from '#manager/state/history/logs/keeper';
 import { textFrom } from '#manager/state/history/logs/text';
 import { allDeployments, isOpenPush, isUnderWay } from '#manager/state/history/records';
-import { logLimits } from '#proto/model/revision/deployment';
-import { withoutSecrets } from '#proto/model/secrets/mask';
-import { invalid } from '#proto/model/validate/common';
+import { invalid } from '#model/base/validate';
+import { withoutSecrets } from '#model/secrets/mask';
+import { logLimits } from '#model/updates/deployment';
 import { actorOf } from '../actor.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 

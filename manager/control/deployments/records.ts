@@ -11,10 +11,10 @@ import {
 } from '#manager/state/history/course';
 import { versionsOfTasks } from '#manager/state/history/deployments';
 import { serviceRevisions, storedRevisions } from '#manager/state/history/storage';
+import { invalid } from '#model/base/validate';
+import { withoutSecrets } from '#model/secrets/mask';
+import { checkVersionName, deploymentLimits } from '#model/updates/deployment';
 import type { BeginDeploymentRequest, OpenDeploymentRequest } from '#proto/gen/swarm';
-import { checkVersionName, deploymentLimits } from '#proto/model/revision/deployment';
-import { withoutSecrets } from '#proto/model/secrets/mask';
-import { invalid } from '#proto/model/validate/common';
 import { write } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 

@@ -7,9 +7,14 @@ import { accessOf } from '#manager/sources/git/access';
 import { runningCommitOf, shown } from '#manager/sources/git/decide';
 import { changeFollowed, reopen, supersedePush } from '#manager/sources/git/pushes';
 import { departuresOf } from '#manager/state/history/deployments';
+import { isOpen } from '#manager/state/history/git-status';
 import { textFrom } from '#manager/state/history/logs/text';
 import { allDeployments, storedDeployments } from '#manager/state/history/records';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { hasRole } from '#model/access/roles';
+import { followedStacks } from '#model/git/followed';
+import { gitLimits } from '#model/git/limits';
+import { programsFor, validateGitSpec } from '#model/git/spec';
 import {
   FollowedStack,
   type FollowStackRequest,
@@ -21,11 +26,6 @@ import {
   type SyncStackRequest,
   type UnfollowStackRequest,
 } from '#proto/gen/swarm';
-import { hasRole } from '#proto/model/access/roles';
-import { followedStacks } from '#proto/model/git/followed';
-import { gitLimits } from '#proto/model/git/limits';
-import { programsFor, validateGitSpec } from '#proto/model/git/spec';
-import { isOpen } from '#proto/model/git/status';
 import { actorOf } from '../actor.ts';
 import { write } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';

@@ -2,8 +2,8 @@
 import { ShoalError } from '#lib/errors';
 import { checkReplacement } from '#manager/sources/git/access';
 import type { ReadTx } from '#manager/state/store/types';
+import { stacksUsing } from '#model/git/followed';
 import type { Secret } from '#proto/gen/swarm';
-import { stacksUsing } from '#proto/model/git/followed';
 
 export function refuseBadGitSecret(view: ReadTx, next: Secret): void {
   for (const one of stacksUsing(view, next.spec?.annotations?.name ?? ''))

@@ -6,6 +6,12 @@ import { ShoalError } from '#lib/errors';
 import { changeNode } from '#manager/health/problems/testing/watch';
 import { setDown, setNodeState } from '#manager/nodes/dispatcher/node-writes';
 import { makeNode } from '#manager/tasks/scheduler/testing/objects';
+import { stackLabel } from '#model/access/roles';
+import { addressMoveKey, addressMoves } from '#model/edge/floating';
+import { routePortsOf } from '#model/edge/routes';
+import { ownLevel } from '#model/levels/table';
+import { problemRecords } from '#model/problems/open';
+import { type Labels, settings } from '#model/settings/table';
 import { NodeImage } from '#proto/gen/shoal';
 import {
   AddressMove,
@@ -27,12 +33,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
-import { addressMoveKey, addressMoves } from '#proto/model/edge/floating';
-import { routePortsOf } from '#proto/model/edge/routes';
-import { ownLevel } from '#proto/model/levels/table';
-import { problemRecords } from '#proto/model/problems';
-import { type Labels, settings } from '#proto/model/settings/table';
 import {
   addCluster,
   context,

@@ -11,14 +11,14 @@ import { ImageSurvey } from '#manager/health/forecast/images';
 import type { Loss, Verdict } from '#manager/health/forecast/loss';
 import { isAway } from '#manager/health/problems/nodes';
 import type { ReadTx } from '#manager/state/store/types';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { openProblems } from '#model/problems/open';
 import {
   CreateOneOffTaskRequest,
   type Forecast,
   LossEffectOutcome,
   type Node,
 } from '#proto/gen/swarm';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { openProblems } from '#proto/model/problems';
 import { planOneOffTask } from '../one-off.ts';
 import type { ControlDeps } from '../types.ts';
 

@@ -3,11 +3,11 @@ import { printable } from '#lib/text/printable';
 import { neededOn } from '#manager/data/volumes/guard';
 import { Heirs } from '#manager/state/places/heirs';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { compareCreation } from '#model/base/creation-order';
+import { hostnameOf } from '#model/node/basics';
+import { upkeepLabels } from '#model/node/reboot';
+import { settings } from '#model/settings/table';
 import { Annotations, type Node } from '#proto/gen/swarm';
-import { compareCreation } from '#proto/model/clocks/creation-order';
-import { hostnameOf } from '#proto/model/node/basics';
-import { upkeepLabels } from '#proto/model/node/reboot';
-import { settings } from '#proto/model/settings/table';
 
 const listCharsMax = 500;
 

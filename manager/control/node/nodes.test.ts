@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { must } from '#lib/assert';
+import { msOfTimestamp } from '#model/base/time';
+import { oldestLevel } from '#model/levels/table';
 import {
   Annotations,
   ContainerSpec,
@@ -22,8 +24,6 @@ import {
   TaskStatus,
   UpdateNodeRequest,
 } from '#proto/gen/swarm';
-import { oldestLevel } from '#proto/model/levels/table';
-import { msOfTimestamp } from '#proto/model/time';
 import {
   addCluster,
   addNode,

@@ -1,4 +1,12 @@
 /** Nodes: lists them with the live status of managers, and updates their specs. */
+
+import { tooOldRefusal } from '#manager/model/too-old';
+import { deepEqual } from '#model/base/equal';
+import { refuseUnfitManager } from '#model/checks/levels/managers';
+import { validateNodeSpec } from '#model/checks/node';
+import { isTooOld, lacks } from '#model/levels/nodes';
+import { settings } from '#model/settings/table';
+import { isDrained } from '#model/volumes/drain';
 import {
   type ListNodesRequestFilters,
   ManagerStatus,
@@ -8,13 +16,6 @@ import {
   RaftMemberStatusReachability,
   type UpdateNodeRequest,
 } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { refuseUnfitManager } from '#proto/model/levels/managers';
-import { isTooOld, lacks } from '#proto/model/levels/nodes';
-import { tooOldRefusal } from '#proto/model/levels/too-old';
-import { settings } from '#proto/model/settings/table';
-import { validateNodeSpec } from '#proto/model/validate/node';
-import { isDrained } from '#proto/model/volumes/drain';
 import { emptyOrSome, hasLabels, matchesFilters } from '../filters.ts';
 import { requireId, requireStored, requireVersion } from '../request.ts';
 import type { ControlDeps, ControlHandlers, GroupMember, Membership } from '../types.ts';

@@ -6,7 +6,11 @@ import { X509Certificate } from 'node:crypto';
 import { ShoalError } from '#lib/errors';
 import { recoveryAdvice } from '#manager/data/volumes/drain/unrecovered';
 import { leaveNode } from '#manager/data/volumes/places';
+import { orphan } from '#manager/model/task-batch';
 import type { WriteTx } from '#manager/state/store/types';
+import { observedState } from '#model/base/task-state';
+import { msOfDuration, msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { clusterName, defaultCertificateExpirySeconds } from '#model/cluster/defaults';
 import {
   BlacklistedCertificate,
   type Cluster,
@@ -16,10 +20,6 @@ import {
   type RemoveNodeResponse,
   TaskState,
 } from '#proto/gen/swarm';
-import { clusterName, defaultCertificateExpirySeconds } from '#proto/model/cluster-defaults';
-import { orphan } from '#proto/model/task-batch';
-import { observedState } from '#proto/model/task-state';
-import { msOfDuration, msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { requireId, requireStored } from '../request.ts';
 import type { ControlDeps } from '../types.ts';
 import { passLabelsOn } from './labels.ts';

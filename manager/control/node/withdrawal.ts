@@ -1,8 +1,8 @@
 /** The Joins service, through which a node takes back a join that has failed. Runs on the leader. */
 import { ShoalError } from '#lib/errors';
 import type { Handlers } from '#lib/rpc/types';
+import { msOfTimestamp } from '#model/base/time';
 import type { JoinsService } from '#proto/gen/shoal';
-import { msOfTimestamp } from '#proto/model/time';
 import { requireStored } from '../request.ts';
 import type { ControlDeps } from '../types.ts';
 import { removeNode } from './removal.ts';

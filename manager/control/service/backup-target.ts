@@ -1,11 +1,11 @@
 /** Checks that the backups that a service asks for have a place to go. */
 import type { ReadTx } from '#manager/state/store/types';
+import { mountsWithBackups } from '#model/backups/labels';
+import { backupPolicyOf } from '#model/backups/policy';
+import { chooseTarget } from '#model/backups/targets';
+import { invalid, refusalOf } from '#model/base/validate';
+import { settings } from '#model/settings/table';
 import type { ServiceSpec } from '#proto/gen/swarm';
-import { mountsWithBackups } from '#proto/model/backups/labels';
-import { backupPolicyOf } from '#proto/model/backups/policy';
-import { chooseTarget } from '#proto/model/backups/targets';
-import { settings } from '#proto/model/settings/table';
-import { invalid, refusalOf } from '#proto/model/validate/common';
 
 /** Checks only what is new, so that a further target does not block changes of older services. */
 export function refuseMissingTarget(view: ReadTx, spec: ServiceSpec, before?: ServiceSpec): void {

@@ -6,10 +6,10 @@
 import { ShoalError } from '#lib/errors';
 import { copyBytes, heapLimitBytes } from '#lib/memory/heap';
 import type { ReadTx } from '#manager/state/store/types';
+import { serviceDataBytesMax, taskCopyBytesMax } from '#model/base/limits';
+import { activeScalePolicy, desiredReplicas } from '#model/scaling/replicas';
+import { replicasOf } from '#model/service/defaults';
 import type { Service, ServiceSpec } from '#proto/gen/swarm';
-import { serviceDataBytesMax, taskCopyBytesMax } from '#proto/model/limits';
-import { activeScalePolicy, desiredReplicas } from '#proto/model/scaling/replicas';
-import { replicasOf } from '#proto/model/spec-defaults';
 import type { ControlDeps } from '../types.ts';
 
 /**

@@ -3,11 +3,11 @@
  * `manager/tasks/orchestrator/depends-on/earlier.ts` runs it, and drops it when the jobs have completed.
  */
 import type { ReadTx } from '#manager/state/store/types';
+import { refusalOf } from '#model/base/validate';
+import { attachmentsOf } from '#model/network/network';
+import { dependenciesOf } from '#model/service/depends-on';
+import { isJob } from '#model/service/iteration';
 import type { EarlierRevision, Service, ServiceSpec } from '#proto/gen/swarm';
-import { dependenciesOf } from '#proto/model/depends-on';
-import { attachmentsOf } from '#proto/model/network';
-import { isJob } from '#proto/model/revision/iteration';
-import { refusalOf } from '#proto/model/validate/common';
 import { refusePortConflicts } from './ports.ts';
 import { refuseMissingData } from './references.ts';
 import { hasSameContainer, type ReleaseScope, stableOf } from './release.ts';

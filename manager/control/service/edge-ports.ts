@@ -2,6 +2,13 @@
 
 import { ShoalError, unlessInvalid } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { nodeMatches, parseConstraints } from '#model/base/constraint';
+import { refuseNew } from '#model/base/validate';
+import { servesRoutes } from '#model/edge/edge-settings';
+import { hasFallback } from '#model/edge/named-routes';
+import { hasRoutes, httpPort, httpsPort, isRoutedService } from '#model/edge/routes';
+import { isMesh } from '#model/network/network';
 import {
   type Cluster,
   type ClusterSpec,
@@ -10,13 +17,6 @@ import {
   type Service,
   type ServiceSpec,
 } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { nodeMatches, parseConstraints } from '#proto/model/constraint';
-import { servesRoutes } from '#proto/model/edge/edge-settings';
-import { hasFallback } from '#proto/model/edge/named-routes';
-import { hasRoutes, httpPort, httpsPort, isRoutedService } from '#proto/model/edge/routes';
-import { isMesh } from '#proto/model/network';
-import { refuseNew } from '#proto/model/validate/common';
 import { fieldOfPort } from './ports.ts';
 
 type WithSpec = Pick<Cluster, 'spec'> | undefined;

@@ -1,7 +1,8 @@
 /** Keeps a stack's service on the digest that it has followed, when the same file is deployed again. */
+
+import { followPolicyOf, followStatusOf } from '#model/images/follow';
+import { isForced } from '#model/service/force-count';
 import { Placement, type Service, type ServiceSpec } from '#proto/gen/swarm';
-import { followPolicyOf, followStatusOf } from '#proto/model/images/follow';
-import { isForced } from '#proto/model/revision/force-count';
 
 /** `stack deploy` writes the image into this label, as the file names it. */
 const imageLineLabel = 'com.docker.stack.image';

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { msOfTimestamp } from '#model/base/time';
+import { withRun } from '#model/schedule/status';
 import {
   Annotations,
   CreateServiceRequest,
@@ -12,8 +14,6 @@ import {
   UpdateServiceRequest,
   UpdateServiceRequestRollback,
 } from '#proto/gen/swarm';
-import { withRun } from '#proto/model/schedule/status';
-import { msOfTimestamp } from '#proto/model/time';
 import {
   context,
   createFixture,

@@ -4,8 +4,8 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { isFileLogDriver, noLogDriver } from '#model/logging/log-driver';
 import type { Node, ServiceSpec } from '#proto/gen/swarm';
-import { isFileLogDriver, noLogDriver } from '#proto/model/logging/log-driver';
 
 export function refuseMissingLogDriver(
   view: ReadTx,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { loginOf } from '#model/images/login';
 import {
   ContainerSpec,
   CreateServiceRequest,
@@ -15,7 +16,6 @@ import {
   UpdateStatus,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { loginOf } from '#proto/model/images/login';
 import { context, createFixture, serviceSpec } from '../testing/fixture.ts';
 
 function specOf(image: string, registryAuth: string): ServiceSpec {

@@ -4,9 +4,9 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { WriteTx } from '#manager/state/store/types';
+import { observedState } from '#model/base/task-state';
+import { isSameRepository, loginOf, withCurrentLogin, withLogin } from '#model/images/login';
 import { type Service, Task, TaskState } from '#proto/gen/swarm';
-import { isSameRepository, loginOf, withCurrentLogin, withLogin } from '#proto/model/images/login';
-import { observedState } from '#proto/model/task-state';
 import { requireId, requireStored } from '../request.ts';
 import { refuseInDocker } from '../takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';

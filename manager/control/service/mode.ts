@@ -1,11 +1,11 @@
 /** A service keeps its mode, as in Swarm. Only a migration may change from one of its forms to the other. */
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { areBothForms } from '#manager/tasks/orchestrator/depends-on/migration';
+import { requireOfManagers } from '#model/checks/levels/managers';
+import { serviceModeOf } from '#model/service/defaults';
+import { isJob } from '#model/service/iteration';
 import { JobStatus, type Service, type ServiceSpec } from '#proto/gen/swarm';
-import { requireOfManagers } from '#proto/model/levels/managers';
-import { isJob } from '#proto/model/revision/iteration';
-import { areBothForms } from '#proto/model/revision/migration';
-import { serviceModeOf } from '#proto/model/spec-defaults';
 
 export function refuseModeChange(
   view: ReadTx,

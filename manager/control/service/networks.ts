@@ -1,8 +1,8 @@
 /** Resolves the networks of a service to ids, because a name can later refer to another network. */
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { attachmentsOf, driverOf, isMesh, networkName } from '#model/network/network';
 import type { Network, NetworkAttachmentConfig, ServiceSpec } from '#proto/gen/swarm';
-import { attachmentsOf, driverOf, isMesh, networkName } from '#proto/model/network';
 
 /**
  * Moves the spec's networks into the task and replaces names by ids. Throws `not_found`,

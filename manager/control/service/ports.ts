@@ -3,7 +3,10 @@
  * of its number. Host ports conflict only on the same node, which the scheduler prevents.
  */
 import { ShoalError } from '#lib/errors';
+import { portsOf } from '#manager/model/service-ports';
 import type { ReadTx } from '#manager/state/store/types';
+import { withField } from '#model/base/validate';
+import { tunnelPortsOf } from '#model/network/tunnel-ports';
 import {
   type PortConfig,
   PortConfigProtocol,
@@ -11,9 +14,6 @@ import {
   type Service,
   type ServiceSpec,
 } from '#proto/gen/swarm';
-import { portsOf } from '#proto/model/mesh/service-ports';
-import { tunnelPortsOf } from '#proto/model/mesh/tunnel-ports';
-import { withField } from '#proto/model/validate/common';
 
 /** Throws `failed_precondition` with the port and the service that uses it. */
 export function refusePortConflicts(

@@ -11,13 +11,13 @@ import {
   imageOf,
   ReleaseCluster,
 } from '#manager/tasks/orchestrator/release/testing/release-cluster';
+import { durationOfMs } from '#model/base/time';
 import {
   ServiceRevisionOutcome,
   UpdateConfig,
   UpdateConfigFailureAction,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { runs } from '#test/support/runs';
 import { errorWith } from '../testing/fixture.ts';
 

@@ -1,12 +1,12 @@
 /** Chooses the previous spec, which every rollback restores. It is always one that has worked. */
 import { isSameButReplicas, isScaling } from '#manager/state/history/specs';
+import { hasWorked, needSameTasks, rollbackSpecOf } from '#model/updates/outcome';
 import {
   type Service,
   type ServiceRevision,
   ServiceRevisionOutcome,
   type ServiceSpec,
 } from '#proto/gen/swarm';
-import { hasWorked, needSameTasks, rollbackSpecOf } from '#proto/model/revision/outcome';
 
 export type Previous = Pick<Service, 'previousSpec' | 'previousSpecVersion'>;
 

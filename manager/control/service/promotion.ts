@@ -1,6 +1,12 @@
 /** Promotes a release. The request is a label, because Docker's clients can send nothing else. */
 import { ShoalError } from '#lib/errors';
+import { currentStep, isServing, passedStep } from '#manager/model/release-transitions';
 import type { ReadTx } from '#manager/state/store/types';
+import { isUnready } from '#model/probes/ready';
+import { canaryCount, isCanary, openRelease, releasePolicyOf } from '#model/release/release';
+import { desiredReplicas } from '#model/scaling/replicas';
+import { read } from '#model/settings/read';
+import { settings } from '#model/settings/table';
 import {
   type Meta,
   ReleaseStatusState,
@@ -8,12 +14,6 @@ import {
   type Service,
   type ServiceSpec,
 } from '#proto/gen/swarm';
-import { isUnready } from '#proto/model/ready';
-import { canaryCount, isCanary, openRelease, releasePolicyOf } from '#proto/model/release/release';
-import { currentStep, isServing, passedStep } from '#proto/model/release/transitions';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
-import { read } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
 
 /** Returns the revision to promote, if any, and the spec without the label. */
 export function takePromotion(spec: ServiceSpec): {

@@ -1,20 +1,20 @@
 /** Starts, cancels and previews the rebalancing of a service. Its spec and revision stay as they are. */
 
 import { ShoalError } from '#lib/errors';
-import {
-  type RebalanceServiceRequest,
-  type RebalanceStatus,
-  RebalanceStatusState,
-  type Service,
-} from '#proto/gen/swarm';
+import { invalid } from '#model/base/validate';
 import {
   finishedRebalance,
   isRebalancing,
   movesMax,
   rebalanceObjection,
   startedRebalance,
-} from '#proto/model/scaling/rebalance';
-import { invalid } from '#proto/model/validate/common';
+} from '#model/scaling/rebalance';
+import {
+  type RebalanceServiceRequest,
+  type RebalanceStatus,
+  RebalanceStatusState,
+  type Service,
+} from '#proto/gen/swarm';
 import { requireStored } from '../request.ts';
 import { refuseInDocker } from '../takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';

@@ -1,8 +1,8 @@
 /** Checks that the secrets and configs that a service refers to exist. */
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { answersTo } from '#model/secrets/data-version';
 import type { Config, Secret, ServiceSpec } from '#proto/gen/swarm';
-import { answersTo } from '#proto/model/revision/data-version';
 
 /** Throws `invalid_argument`, as in Swarm, with the names of all that are missing. */
 export function refuseMissingData(view: ReadTx, spec: ServiceSpec): void {

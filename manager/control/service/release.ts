@@ -6,8 +6,19 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
+import {
+  abortedRelease,
+  completedRelease,
+  currentStep,
+  isServing,
+} from '#manager/model/release-transitions';
 import type { ReadTx } from '#manager/state/store/types';
+import { obstacleOf } from '#manager/tasks/orchestrator/release/obstacles';
 import { provenTasks } from '#manager/tasks/orchestrator/update/outcome';
+import { timestampOfMs } from '#model/base/time';
+import { canaryCount, openRelease, releasePolicyOf } from '#model/release/release';
+import { desiredReplicas } from '#model/scaling/replicas';
+import { makesSameContainer } from '#model/updates/container-identity';
 import {
   ReleaseStatus,
   ReleaseStatusState,
@@ -19,17 +30,6 @@ import {
   UpdateStatusUpdateState,
   type Version,
 } from '#proto/gen/swarm';
-import { obstacleOf } from '#proto/model/release/obstacles';
-import { canaryCount, openRelease, releasePolicyOf } from '#proto/model/release/release';
-import {
-  abortedRelease,
-  completedRelease,
-  currentStep,
-  isServing,
-} from '#proto/model/release/transitions';
-import { makesSameContainer } from '#proto/model/revision/container-identity';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
-import { timestampOfMs } from '#proto/model/time';
 import { lastWorking, noPrevious, type Previous, scaledLike } from './previous.ts';
 
 const { HOLDING, PROMOTED } = ReleaseStatusState;

@@ -1,12 +1,13 @@
 /** Recognizes updates that ask for nothing new, such as those of a repeated `docker stack deploy`. */
+
+import { isUpdateOpen } from '#manager/model/open-update';
 import { isSameSpec } from '#manager/state/history/specs';
 import type { ReadTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { hasFailed } from '#model/base/task-state';
+import { withAutoscaling } from '#model/scaling/replicas';
+import { isJob, isOfIteration } from '#model/service/iteration';
 import { type Service, type ServiceSpec, TaskState } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { isJob, isOfIteration } from '#proto/model/revision/iteration';
-import { isUpdateOpen } from '#proto/model/scaling/open-update';
-import { withAutoscaling } from '#proto/model/scaling/replicas';
-import { hasFailed } from '#proto/model/task-state';
 
 /**
  * Whether the service belongs to a stack and has this spec already. A job whose run has failed is

@@ -4,11 +4,11 @@
  */
 
 import { ShoalError } from '#lib/errors';
+import { isServing } from '#manager/model/release-transitions';
+import { taskName } from '#model/base/task-name';
+import { routeTitle } from '#model/edge/route-titles';
+import { routesOf } from '#model/edge/routes';
 import { NodeStatusState, type Service, type ServiceSpec, type Task } from '#proto/gen/swarm';
-import { routeTitle } from '#proto/model/edge/route-titles';
-import { routesOf } from '#proto/model/edge/routes';
-import { isServing } from '#proto/model/release/transitions';
-import { taskName } from '#proto/model/task-name';
 import type { ControlDeps } from '../types.ts';
 import { hasSameContainer } from './release.ts';
 

@@ -6,6 +6,9 @@ import { ShoalError } from '#lib/errors';
 import { changesPerTransactionMax } from '#manager/state/loop/leader-loop';
 import type { WriteTx } from '#manager/state/store/types';
 import { isReady } from '#manager/traffic/edge/readiness';
+import { routePortsOf } from '#model/edge/routes';
+import { runsShoald } from '#model/levels/nodes';
+import { isStandby, openRelease } from '#model/release/release';
 import {
   type MoveRoutesRequest,
   type MoveRoutesResponse,
@@ -13,9 +16,6 @@ import {
   UpdateServiceRequest,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { routePortsOf } from '#proto/model/edge/routes';
-import { runsShoald } from '#proto/model/levels/nodes';
-import { isStandby, openRelease } from '#proto/model/release/release';
 import { requireStored } from '../request.ts';
 import type { ControlDeps } from '../types.ts';
 import { hasSameContainer } from './release.ts';

@@ -1,11 +1,11 @@
 /** Refuses claims to the hosts of logins. */
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { optionsOf } from '#model/edge/options';
+import { routesOf } from '#model/edge/routes';
+import { wildcardOver } from '#model/settings/types/route';
 import type { Service } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { optionsOf } from '#proto/model/edge/options';
-import { wildcardOver } from '#proto/model/edge/route';
-import { routesOf } from '#proto/model/edge/routes';
 import { type RouteChange, restorableSpecOf } from './routes.ts';
 
 /**

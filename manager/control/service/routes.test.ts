@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { stackLabel } from '#model/access/roles';
+import { ownLevel } from '#model/levels/table';
+import type { Labels } from '#model/settings/table';
 import {
   Annotations,
   CreateServiceRequest,
@@ -30,9 +33,6 @@ import {
   UpdateStatusUpdateState,
   VolumeRights,
 } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
-import { ownLevel } from '#proto/model/levels/table';
-import type { Labels } from '#proto/model/settings/table';
 import {
   addCluster,
   addNode,

@@ -2,7 +2,20 @@
 
 import { ShoalError } from '#lib/errors';
 import { installCommandFor } from '#lib/process/packages';
+import { rivalKeysOf } from '#manager/model/host-index';
 import type { ReadTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { refuseNew } from '#model/base/validate';
+import { hasProxy, servesRoutes } from '#model/edge/edge-settings';
+import { isFallback } from '#model/edge/fallback';
+import { HostClaims, type Rival } from '#model/edge/host-claims';
+import { hasFallback } from '#model/edge/named-routes';
+import { certificateSecretOf, hasRoutes, isRoutedService, routesOf } from '#model/edge/routes';
+import { attachmentsOf, driverOf, networkName } from '#model/network/network';
+import { stableSpecOf } from '#model/release/release';
+import { settings } from '#model/settings/table';
+import { routeKey } from '#model/settings/types/route';
+import { updateConfigOf } from '#model/updates/defaults';
 import {
   NodeStatusState,
   type Service,
@@ -11,24 +24,6 @@ import {
   UpdateStatusUpdateState,
   type VolumeRights,
 } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { hasProxy, servesRoutes } from '#proto/model/edge/edge-settings';
-import { isFallback } from '#proto/model/edge/fallback';
-import { HostClaims, type Rival } from '#proto/model/edge/host-claims';
-import { rivalKeysOf } from '#proto/model/edge/host-index';
-import { hasFallback } from '#proto/model/edge/named-routes';
-import { routeKey } from '#proto/model/edge/route';
-import {
-  certificateSecretOf,
-  hasRoutes,
-  isRoutedService,
-  routesOf,
-} from '#proto/model/edge/routes';
-import { attachmentsOf, driverOf, networkName } from '#proto/model/network';
-import { stableSpecOf } from '#proto/model/release/release';
-import { updateConfigOf } from '#proto/model/revision/update-defaults';
-import { settings } from '#proto/model/settings/table';
-import { refuseNew } from '#proto/model/validate/common';
 import { edgePortRefusals } from './edge-ports.ts';
 
 export interface RouteChange {

@@ -1,9 +1,10 @@
 /** Scales a service without disturbing its update, which stays paused or goes on. */
+
+import { isUpdateOpen } from '#manager/model/open-update';
 import { isScaling } from '#manager/state/history/specs';
+import { openRelease } from '#model/release/release';
+import { desiredReplicas, withAutoscaling } from '#model/scaling/replicas';
 import type { Service, ServiceSpec } from '#proto/gen/swarm';
-import { openRelease } from '#proto/model/release/release';
-import { isUpdateOpen } from '#proto/model/scaling/open-update';
-import { desiredReplicas, withAutoscaling } from '#proto/model/scaling/replicas';
 import { scaledLike } from './previous.ts';
 
 /**

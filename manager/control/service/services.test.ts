@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { must } from '#lib/assert';
+import { msOfTimestamp } from '#model/base/time';
 import {
   Annotations,
   ContainerSpec,
@@ -38,7 +39,6 @@ import {
   UpdateStatus,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
 import {
   context,
   createFixture,

@@ -7,6 +7,10 @@ import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import { randomName } from '#lib/text/random-name';
 import { recordRemoval } from '#manager/state/history/deployments';
+import { validateServiceSpec } from '#model/checks/service';
+import { withAutoscaling } from '#model/scaling/replicas';
+import { newJobStatus } from '#model/schedule/status';
+import { withDefaults } from '#model/updates/defaults';
 import {
   Annotations,
   type CreateServiceRequest,
@@ -15,10 +19,6 @@ import {
   type ServiceSpec,
   type TaskSpec,
 } from '#proto/gen/swarm';
-import { withDefaults } from '#proto/model/revision/update-defaults';
-import { withAutoscaling } from '#proto/model/scaling/replicas';
-import { newJobStatus } from '#proto/model/schedule/status';
-import { validateServiceSpec } from '#proto/model/validate/service';
 import type { ReadTx, TableView } from '../../state/store/types.ts';
 import { emptyOrIncludes, matchesAnnotations } from '../filters.ts';
 import { redactService } from '../redact.ts';

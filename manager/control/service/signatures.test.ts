@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { adviceOf } from '#manager/health/problems/advice';
+import { admittedImages } from '#model/images/signatures';
 import {
   ContainerSpec,
   CreateServiceRequest,
@@ -16,7 +17,6 @@ import {
   UpdateServiceRequest,
   UpdateServiceRequestRollback,
 } from '#proto/gen/swarm';
-import { admittedImages } from '#proto/model/images/signatures';
 import { addCluster, addNode, context, createFixture, serviceSpec } from '../testing/fixture.ts';
 import { unusedAdmittedMax } from './signatures.ts';
 

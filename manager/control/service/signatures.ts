@@ -5,18 +5,12 @@
 
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
-import {
-  type AdmittedImage,
-  type ClusterSpec,
-  MountType,
-  type Node,
-  type Service,
-  type ServiceSpec,
-} from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { deepEqual } from '#proto/model/equal';
-import { parseImageReference } from '#proto/model/image-reference';
-import { loginOf } from '#proto/model/images/login';
+import { stackOf } from '#model/access/roles';
+import { deepEqual } from '#model/base/equal';
+import { parseImageReference } from '#model/base/image-reference';
+import { isActive } from '#model/base/task-state';
+import { withField } from '#model/base/validate';
+import { loginOf } from '#model/images/login';
 import {
   admittedImages,
   type Covered,
@@ -25,14 +19,20 @@ import {
   isAdmitted,
   rulesIn,
   rulesLabelOf,
-} from '#proto/model/images/signatures';
-import { isDockerEngine } from '#proto/model/levels/nodes';
-import { openRelease } from '#proto/model/release/release';
-import { makesSameContainer } from '#proto/model/revision/container-identity';
-import { settings } from '#proto/model/settings/table';
-import { isTakingOver } from '#proto/model/takeover';
-import { isActive } from '#proto/model/task-state';
-import { withField } from '#proto/model/validate/common';
+} from '#model/images/signatures';
+import { isDockerEngine } from '#model/levels/nodes';
+import { openRelease } from '#model/release/release';
+import { settings } from '#model/settings/table';
+import { isTakingOver } from '#model/takeover/records';
+import { makesSameContainer } from '#model/updates/container-identity';
+import {
+  type AdmittedImage,
+  type ClusterSpec,
+  MountType,
+  type Node,
+  type Service,
+  type ServiceSpec,
+} from '#proto/gen/swarm';
 import { requireStored } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { withFollowedImage } from './followed-image.ts';

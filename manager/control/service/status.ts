@@ -3,6 +3,15 @@
 import { must } from '#lib/assert';
 import { slices } from '#lib/slices';
 import type { ReadTx } from '#manager/state/store/types';
+import { compareCreation } from '#model/base/creation-order';
+import { observedState } from '#model/base/task-state';
+import { isDown } from '#model/node/basics';
+import { isUnready } from '#model/probes/ready';
+import { openRelease } from '#model/release/release';
+import { desiredReplicas } from '#model/scaling/replicas';
+import { serviceModeOf } from '#model/service/defaults';
+import { hasFinishedWork } from '#model/service/finished-work';
+import { isJob, isOfIteration } from '#model/service/iteration';
 import {
   type ListServiceStatusesRequest,
   type ListServiceStatusesResponse,
@@ -11,15 +20,6 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { compareCreation } from '#proto/model/clocks/creation-order';
-import { hasFinishedWork } from '#proto/model/finished-work';
-import { isDown } from '#proto/model/node/basics';
-import { isUnready } from '#proto/model/ready';
-import { openRelease } from '#proto/model/release/release';
-import { isJob, isOfIteration } from '#proto/model/revision/iteration';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
-import { serviceModeOf } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
 
 /** A removed service counts as one without tasks. */
 export function statusOf(

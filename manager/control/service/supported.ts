@@ -4,6 +4,13 @@
  */
 
 import { ShoalError } from '#lib/errors';
+import { obstacleOf } from '#manager/tasks/orchestrator/release/obstacles';
+import { refusalOf, refuseNew, withField } from '#model/base/validate';
+import { logSettingsOf } from '#model/logging/log-driver';
+import { releasePolicyOf } from '#model/release/release';
+import { invalidLabel } from '#model/settings/read';
+import { settings } from '#model/settings/table';
+import { volumeOptionsProblem } from '#model/volumes/driver-options';
 import {
   type ContainerSpec,
   type Mount,
@@ -11,13 +18,6 @@ import {
   type ServiceSpec,
   type TaskSpec,
 } from '#proto/gen/swarm';
-import { logSettingsOf } from '#proto/model/logging/log-driver';
-import { obstacleOf } from '#proto/model/release/obstacles';
-import { releasePolicyOf } from '#proto/model/release/release';
-import { invalidLabel } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
-import { refusalOf, refuseNew, withField } from '#proto/model/validate/common';
-import { volumeOptionsProblem } from '#proto/model/validate/volume-options';
 
 /** Throws for the first unsupported option, unless the service had it `before`. */
 export function refuseUnsupported(spec: ServiceSpec, before?: ServiceSpec): void {

@@ -11,7 +11,15 @@ import { listRevisions, recordChange } from '#manager/state/history/revisions';
 import { isSameSpec } from '#manager/state/history/specs';
 import { scaledVersionOf } from '#manager/state/history/storage';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { withUnaskedLosses } from '#manager/tasks/orchestrator/unasked-losses';
 import { judgedRevisions } from '#manager/tasks/orchestrator/update/outcome';
+import { timestampOfMs } from '#model/base/time';
+import { validateServiceSpec } from '#model/checks/service';
+import { loginOf, withLogin } from '#model/images/login';
+import { withAutoscaling } from '#model/scaling/replicas';
+import { updatedJobStatus } from '#model/schedule/status';
+import { isJob } from '#model/service/iteration';
+import { requireRollbackSpec } from '#model/updates/outcome';
 import {
   ContainerSpecPullOptions,
   type Meta,
@@ -25,14 +33,6 @@ import {
   UpdateStatus,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { withUnaskedLosses } from '#proto/model/findings/unasked';
-import { loginOf, withLogin } from '#proto/model/images/login';
-import { isJob } from '#proto/model/revision/iteration';
-import { requireRollbackSpec } from '#proto/model/revision/outcome';
-import { withAutoscaling } from '#proto/model/scaling/replicas';
-import { updatedJobStatus } from '#proto/model/schedule/status';
-import { timestampOfMs } from '#proto/model/time';
-import { validateServiceSpec } from '#proto/model/validate/service';
 import { redactService } from '../redact.ts';
 import { isCurrent, requireId, requireStored, requireVersion } from '../request.ts';
 import { refuseInDocker } from '../takeover/refusals.ts';

@@ -1,15 +1,15 @@
 /** Stores which volume mounts of a service no admin has approved. */
 
-import type { WriteTx } from '#manager/state/store/types';
-import { TaskState } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
 import {
   type SpecChange,
   unapprovedAfter,
   unapprovedOf,
   unapprovedVolumes,
-} from '#proto/model/volumes/approval';
-import { namedVolumeMounts, sourceKeysOf } from '#proto/model/volumes/mounts';
+} from '#manager/state/places/approval';
+import type { WriteTx } from '#manager/state/store/types';
+import { observedState } from '#model/base/task-state';
+import { namedVolumeMounts, sourceKeysOf } from '#model/volumes/mounts';
+import { TaskState } from '#proto/gen/swarm';
 
 /** Call in the transaction that changes the spec. */
 export function recordApprovals(tx: WriteTx, serviceId: string, change: SpecChange): void {

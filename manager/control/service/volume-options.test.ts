@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { optionsDigest } from '#model/volumes/report';
 import {
   ContainerSpec,
   CreateServiceRequest,
@@ -17,7 +18,6 @@ import {
   TaskStatus,
   UpdateServiceRequest,
 } from '#proto/gen/swarm';
-import { optionsDigest } from '#proto/model/volumes/report';
 import { copyCluster } from '../dry-run.ts';
 import {
   addNode,

@@ -5,16 +5,16 @@
 import { sleep } from '#lib/clock';
 import { ShoalError, unlessInvalid } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { nodeMatches, parseConstraint } from '#model/base/constraint';
+import { deepEqual } from '#model/base/equal';
+import { isRunning } from '#model/base/task-state';
+import { isDown } from '#model/node/basics';
+import { expandNames, templateContextOf } from '#model/templates/expand';
+import { isDrained } from '#model/volumes/drain';
+import type { VolumeOptions } from '#model/volumes/driver-options';
+import { changedMounts, driverOptionsOf, namedVolumeMounts } from '#model/volumes/mounts';
+import { optionsDigest, reportedVolume, volumeReportPeriodMs } from '#model/volumes/report';
 import { type Mount, type Node, type ServiceSpec, Task } from '#proto/gen/swarm';
-import { nodeMatches, parseConstraint } from '#proto/model/constraint';
-import { deepEqual } from '#proto/model/equal';
-import { isDown } from '#proto/model/node/basics';
-import { isRunning } from '#proto/model/task-state';
-import { expandNames, templateContextOf } from '#proto/model/template';
-import type { VolumeOptions } from '#proto/model/validate/volume-options';
-import { isDrained } from '#proto/model/volumes/drain';
-import { changedMounts, driverOptionsOf, namedVolumeMounts } from '#proto/model/volumes/mounts';
-import { optionsDigest, reportedVolume, volumeReportPeriodMs } from '#proto/model/volumes/report';
 import type { ControlDeps } from '../types.ts';
 
 /** The time in which a node reports that a volume was removed, with a margin for its way. */

@@ -3,6 +3,10 @@
 import { sha256Hex } from '#lib/sha256';
 import { originOf } from '#manager/sources/takeover/origins';
 import type { ReadTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { driverOf, isEncrypted, isPredefined } from '#model/network/network';
+import { hostnameOf } from '#model/node/basics';
+import { replacedName } from '#model/secrets/data-version';
 import {
   type Config,
   type Network,
@@ -12,10 +16,6 @@ import {
   type TakeoverPart,
   type TakeoverResult,
 } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { driverOf, isEncrypted, isPredefined } from '#proto/model/network';
-import { hostnameOf } from '#proto/model/node/basics';
-import { replacedName } from '#proto/model/revision/data-version';
 import { type Named, nameOf, requireSameSwarm, requireTakeover } from './refusals.ts';
 
 /** The properties to compare, by the words for them. */

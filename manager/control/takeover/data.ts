@@ -2,10 +2,10 @@
 
 import { dataOrigin, originOf, putOrigin } from '#manager/sources/takeover/origins';
 import type { Objects, ReadTx, TableView } from '#manager/state/store/types';
-import { replacedName } from '#proto/model/revision/data-version';
-import { settings } from '#proto/model/settings/table';
-import { validateLabels } from '#proto/model/validate/common';
-import { validateConfigSpec, validateSecretSpec } from '#proto/model/validate/data';
+import { validateLabels } from '#model/base/validate';
+import { validateConfigSpec, validateSecretSpec } from '#model/checks/data';
+import { replacedName } from '#model/secrets/data-version';
+import { settings } from '#model/settings/table';
 import type { DataKind } from '../data/changes.ts';
 import { asReplaced, withAnnotations } from '../data/replace.ts';
 import { type Named, nameOf } from './refusals.ts';

@@ -1,9 +1,9 @@
 /** Takes Docker's networks, with their subnets and VNIs unless Shoal has given these to others. */
 import { isShoalError, orError, refusal } from '#lib/errors';
 import { networkOrigin, originOf, putOrigin } from '#manager/sources/takeover/origins';
+import { validateNetworkSpec } from '#model/checks/network';
+import { isPredefined, networkName, vniOf, vniOption } from '#model/network/network';
 import { Driver, Network, type NetworkSpec } from '#proto/gen/swarm';
-import { isPredefined, networkName, vniOf, vniOption } from '#proto/model/network';
-import { validateNetworkSpec } from '#proto/model/validate/network';
 import { hasLiveTasks } from './removals.ts';
 import type { Scope } from './scope.ts';
 

@@ -1,5 +1,8 @@
 /** Takes new nodes, and what users have changed in Docker's nodes and join tokens. */
 import { clusterOrigin, nodeOrigin, originOf, putOrigin } from '#manager/sources/takeover/origins';
+import { deepEqual } from '#model/base/equal';
+import { validateNodeSpec } from '#model/checks/node';
+import type { Labels } from '#model/settings/table';
 import {
   Annotations,
   type Cluster,
@@ -9,9 +12,6 @@ import {
   NodeStatus,
   NodeStatusState,
 } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import type { Labels } from '#proto/model/settings/table';
-import { validateNodeSpec } from '#proto/model/validate/node';
 import { refuseDemotion } from '../node/nodes.ts';
 import type { Scope } from './scope.ts';
 

@@ -17,6 +17,16 @@ import {
 import { applyGroups } from '#manager/sources/takeover/holds';
 import { originOf, origins } from '#manager/sources/takeover/origins';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { isLost } from '#model/node/basics';
+import {
+  isReleasedIn,
+  isTakingOver,
+  takeoverOf,
+  takeovers,
+  validateGroup,
+  validateTakeover,
+} from '#model/takeover/records';
 import {
   type GetTakeoverResponse,
   type RemoveTakeoverGroupRequest,
@@ -26,16 +36,6 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { isLost } from '#proto/model/node/basics';
-import {
-  isReleasedIn,
-  isTakingOver,
-  takeoverOf,
-  takeovers,
-  validateGroup,
-  validateTakeover,
-} from '#proto/model/takeover';
-import { isTerminal, observedState } from '#proto/model/task-state';
 import { refuseClosedPaths } from '../public-traffic.ts';
 import type { ControlDeps } from '../types.ts';
 import { namesOf, requireMoving, requireTakeover } from './refusals.ts';

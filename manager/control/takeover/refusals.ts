@@ -1,8 +1,8 @@
 /** What users and commands cannot do during a takeover, or without one. */
 import { refusal } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { isTakingOver, takeoverOf } from '#model/takeover/records';
 import type { Annotations, Service, Takeover, TakeoverPart } from '#proto/gen/swarm';
-import { isTakingOver, takeoverOf } from '#proto/model/takeover';
 
 export interface Named {
   readonly id: string;

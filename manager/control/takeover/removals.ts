@@ -4,11 +4,11 @@ import { storedGroups } from '#manager/sources/takeover/groups';
 import { originOf, putOrigin } from '#manager/sources/takeover/origins';
 import { removeRevisions } from '#manager/state/history/storage';
 import type { ReadTx } from '#manager/state/store/types';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { isPredefined, networkName } from '#model/network/network';
+import { type Reference, referencesOf } from '#model/takeover/records';
+import { replicaVolumes } from '#model/volumes/replica-volumes';
 import { type Node, NodeStatusState, type Service } from '#proto/gen/swarm';
-import { isPredefined, networkName } from '#proto/model/network';
-import { type Reference, referencesOf } from '#proto/model/takeover';
-import { isTerminal, observedState } from '#proto/model/task-state';
-import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import type { ControlDeps } from '../types.ts';
 import { followsDocker, type Scope } from './scope.ts';
 

@@ -1,12 +1,12 @@
 /** Takes what Docker's tasks have left: the results of jobs, and the places of volumes. */
 import { originOf } from '#manager/sources/takeover/origins';
+import { deepEqual } from '#model/base/equal';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { isJob, isOfIteration } from '#model/service/iteration';
+import { isReleasedIn } from '#model/takeover/records';
+import { replicaVolumes, replicaVolumesKey } from '#model/volumes/replica-volumes';
+import { reportedRemoval } from '#model/volumes/report';
 import { type ReplicaVolumes, type Resource, type Task, TaskState } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { isJob, isOfIteration } from '#proto/model/revision/iteration';
-import { isReleasedIn } from '#proto/model/takeover';
-import { isTerminal, observedState } from '#proto/model/task-state';
-import { replicaVolumes, replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
-import { reportedRemoval } from '#proto/model/volumes/report';
 import { followsDocker, type Scope } from './scope.ts';
 
 /** An ended task keeps its slot from running again. */

@@ -1,9 +1,15 @@
 /** Takes the services that run in Docker, without giving them tasks. */
 import { refusal } from '#lib/errors';
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
+import { portsOf } from '#manager/model/service-ports';
 import { asInDocker } from '#manager/sources/takeover/holds';
 import { originOf } from '#manager/sources/takeover/origins';
 import type { ReadTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { validateServiceSpec } from '#model/checks/service';
+import { isMesh } from '#model/network/network';
+import { replicasOf } from '#model/service/defaults';
+import { isReleasedIn, referencesOf } from '#model/takeover/records';
 import {
   Endpoint,
   type EndpointVirtualIP,
@@ -11,12 +17,6 @@ import {
   Service,
   type ServiceSpec,
 } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { portsOf } from '#proto/model/mesh/service-ports';
-import { isMesh } from '#proto/model/network';
-import { replicasOf } from '#proto/model/spec-defaults';
-import { isReleasedIn, referencesOf } from '#proto/model/takeover';
-import { validateServiceSpec } from '#proto/model/validate/service';
 import { admit } from '../service/admission.ts';
 import { areInConflict } from '../service/ports.ts';
 import { nameOf } from './refusals.ts';

@@ -10,6 +10,7 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import type { MemoryStore } from '#manager/state/store/store';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import { previewMoves } from '#manager/tasks/scheduler/rebalance/preview';
+import { managerSubsystem } from '#model/cluster/unlock-key';
 import {
   Annotations,
   type Cluster,
@@ -27,7 +28,6 @@ import {
   ServiceSpec,
   TaskSpec,
 } from '#proto/gen/swarm';
-import { managerSubsystem } from '#proto/model/unlock-key';
 import { newCluster } from '../cluster-object.ts';
 import { createControl } from '../control.ts';
 import type { ControlDeps, ControlHandlers, GroupMember } from '../types.ts';

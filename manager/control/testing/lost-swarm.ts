@@ -17,6 +17,10 @@ import { track } from '#manager/data/volumes/identity';
 import { requireDestination } from '#manager/data/volumes/obstacles';
 import { serviceVolumes } from '#manager/state/places/inventory';
 import type { DataCluster } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
+import { putTarget } from '#model/backups/targets';
+import { defersTasks, ownMachine, putRebuild } from '#model/rebuild/record';
+import { openOperations } from '#model/volumes/operations';
+import { putTracked } from '#model/volumes/tracked';
 import {
   AdvanceRebuildRequest,
   AdvanceRebuildRequestStep,
@@ -30,10 +34,6 @@ import {
   SecretSpec,
   StoreSnapshot,
 } from '#proto/gen/swarm';
-import { putTarget } from '#proto/model/backups/targets';
-import { defersTasks, ownMachine, putRebuild } from '#proto/model/rebuild';
-import { openOperations } from '#proto/model/volumes/operations';
-import { putTracked } from '#proto/model/volumes/tracked';
 import { context, createFixture, type Fixture } from './fixture.ts';
 
 /** A restored volume has the number of its original plus this. */

@@ -1,8 +1,8 @@
 /** Reads what an issuer says about an account, in an ID token and at its UserInfo endpoint. */
 import { own } from '#lib/objects';
 import { type Claims, invalidToken } from '#lib/oidc/tokens';
-import type { Person } from '#proto/model/access/people';
-import { isShortText, textCharsMax } from '#proto/model/access/validate-trust';
+import type { Person } from '#model/access/people';
+import { isShortText, textCharsMax } from './validate-trust.ts';
 
 export interface Account {
   readonly claims: Claims;

@@ -10,8 +10,8 @@ import { createRoot, fingerprintOf, issueLeaf, parseCertificate } from '#lib/tls
 import { publicKeyOfCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import type { WriteTx } from '#manager/state/store/types';
+import { type Authority, authorityIn, userAuthorities, userUnit } from '#model/access/users';
 import { Annotations, type UserCertificate } from '#proto/gen/swarm';
-import { type Authority, authorityIn, userAuthorities, userUnit } from '#proto/model/access/users';
 import type { ControlDeps } from '../types.ts';
 
 const daySeconds = 86_400;

@@ -1,6 +1,7 @@
 /** Decides which logins a change of a rule ends. One that has ended never works again. Pure. */
+
+import { isAddress } from '#model/access/people';
 import { EndedLogins, type Trust } from '#proto/gen/swarm';
-import { isAddress } from '#proto/model/access/people';
 
 /** The list is searched for each request. Entries cannot expire: a followed stack keeps its login. */
 export const cutoffsMax = 100;

@@ -16,11 +16,11 @@ import {
 import { printable } from '#lib/text/printable';
 import { publicKeyOfCsr } from '#lib/tls/csr';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { callerOf, uriOfLogin } from '#model/access/callers';
+import { loginName } from '#model/access/people';
+import { providerIdOf, type Rule, rulesOf, spentTokens } from '#model/access/trust';
+import { userActor } from '#model/events/actor';
 import type { FinishLoginRequest, FinishLoginResponse } from '#proto/gen/swarm';
-import { callerOf, uriOfLogin } from '#proto/model/access/callers';
-import { loginName } from '#proto/model/access/people';
-import { providerIdOf, type Rule, rulesOf, spentTokens } from '#proto/model/access/trust';
-import { userActor } from '#proto/model/events/actor';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { accountOf, valuesOf } from './account.ts';
 import { issueCertificate } from './authority.ts';

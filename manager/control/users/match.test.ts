@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { isExcluded, personName } from '#model/access/people';
+import { hasRole, type Role, roles } from '#model/access/roles';
+import type { Rule } from '#model/access/trust';
 import { Trust, UserSpec } from '#proto/gen/swarm';
-import { isExcluded, personName } from '#proto/model/access/people';
-import { hasRole, type Role, roles } from '#proto/model/access/roles';
-import type { Rule } from '#proto/model/access/trust';
 import { accountOf, valuesOf } from './account.ts';
 import { chooseRule, verdictOn } from './match.ts';
 

@@ -1,9 +1,9 @@
 /** Decides which rule the verified claims of a token get. */
 import { ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
-import { hasEmail, isAddress, isExcluded, personName } from '#proto/model/access/people';
-import { type Role, roles } from '#proto/model/access/roles';
-import { type Rule, splitClaim } from '#proto/model/access/trust';
+import { hasEmail, isAddress, isExcluded, personName } from '#model/access/people';
+import { type Role, roles } from '#model/access/roles';
+import { type Rule, splitClaim } from '#model/access/trust';
 import { type Account, hasClaim, valuesOf } from './account.ts';
 
 export interface Choice {

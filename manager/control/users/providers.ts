@@ -3,9 +3,9 @@ import { explain, ShoalError } from '#lib/errors';
 import type { Provider } from '#lib/oidc/issuers';
 import { readCertificates } from '#lib/tls/bundle';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { providerIdOf, providerSettings, rulesOf } from '#model/access/trust';
 import type { ProviderSettings, Trust } from '#proto/gen/swarm';
-import { providerIdOf, providerSettings, rulesOf } from '#proto/model/access/trust';
-import { validateProviderSettings } from '#proto/model/access/validate-trust';
+import { validateProviderSettings } from './validate-trust.ts';
 
 const rootsMax = 10;
 

@@ -1,8 +1,8 @@
 /** Remembers used tokens in the store, so that no later leader accepts them again. */
 import { ShoalError } from '#lib/errors';
 import type { WriteTx } from '#manager/state/store/types';
+import { spentTokens } from '#model/access/trust';
 import type { SpentToken } from '#proto/gen/swarm';
-import { spentTokens } from '#proto/model/access/trust';
 
 /** For each rule, so that one pipeline cannot lock out another. */
 export const spentTokensMax = 1_000;

@@ -3,6 +3,15 @@ import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Issuers } from '#lib/oidc/issuers';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { check, validateUserSpec } from '#model/access/roles';
+import {
+  authorityIn,
+  findUserResource,
+  userOf,
+  userResourceName,
+  users,
+} from '#model/access/users';
+import { refusedAs } from '#model/reasons/refusals';
 import {
   Annotations,
   type CreateRuleRequest,
@@ -17,21 +26,12 @@ import {
   User,
   UserSpec,
 } from '#proto/gen/swarm';
-import { check, validateUserSpec } from '#proto/model/access/roles';
-import {
-  authorityIn,
-  findUserResource,
-  userOf,
-  userResourceName,
-  users,
-} from '#proto/model/access/users';
-import { validateTrust } from '#proto/model/access/validate-trust';
-import { refusedAs } from '#proto/model/reasons/refusals';
 import { requireObject, write } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { createAuthority, issueCertificate } from './authority.ts';
 import { type ChangedTrust, type ChangeFacts, changeTrust } from './change.ts';
 import { providerWith, pruneProviders, saveProvider, shownProviders } from './providers.ts';
+import { validateTrust } from './validate-trust.ts';
 
 /** All users are listed in one answer. */
 const usersMax = 1_000;

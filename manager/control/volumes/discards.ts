@@ -2,21 +2,21 @@
 import { ShoalError } from '#lib/errors';
 import { listRevisions } from '#manager/state/history/revisions';
 import type { ReadTx } from '#manager/state/store/types';
+import { timestampOfMs } from '#model/base/time';
+import {
+  acceptedDiscards,
+  consentsOf,
+  standingConsents,
+  termsOf,
+} from '#model/updates/discard-consent';
+import { anonymousPathsMax } from '#model/volumes/anonymous';
+import { normalPath } from '#model/volumes/normal-path';
 import {
   AcceptedDiscard,
   type Service,
   ServiceRevisionCause,
   type ServiceSpec,
 } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
-import { anonymousPathsMax } from '#proto/model/volumes/anonymous';
-import {
-  acceptedDiscards,
-  consentsOf,
-  standingConsents,
-  termsOf,
-} from '#proto/model/volumes/discard-consent';
-import { normalPath } from '#proto/model/volumes/normal-path';
 import { requireId, requireStored } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 

@@ -5,6 +5,8 @@ import type { ErrorCode } from '#lib/errors';
 import { backupStatus } from '#manager/data/backups/status';
 import { backUp, hanging, started } from '#manager/data/volumes/testing/checks';
 import type { StorageCluster } from '#manager/data/volumes/testing/storage-cluster';
+import { openOperations } from '#model/volumes/operations';
+import { trackedVolumes } from '#model/volumes/tracked';
 import {
   Annotations,
   ContainerStatus,
@@ -16,8 +18,6 @@ import {
   VolumeOperationPhase,
   VolumeSupport,
 } from '#proto/gen/swarm';
-import { openOperations } from '#proto/model/volumes/operations';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { context, createFixture } from '../testing/fixture.ts';
 import { volumeHandlers } from './handlers.ts';
 

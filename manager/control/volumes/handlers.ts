@@ -10,9 +10,9 @@ import { abandonVolume, useFolder, useVolume } from '#manager/data/volumes/place
 import { cancelOperation } from '#manager/data/volumes/transitions';
 import type { ReadTx } from '#manager/state/store/types';
 import { isFolder } from '#manager/tasks/scheduler/volumes/volume-plan';
+import { msOfTimestamp } from '#model/base/time';
+import { volumeOperations } from '#model/volumes/operations';
 import type { NodeDrain, VolumeOperation } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
-import { volumeOperations } from '#proto/model/volumes/operations';
 import { requireId, requireObject, requireStored } from '../request.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { statusOf } from './status.ts';

@@ -8,6 +8,7 @@ import { explainPending } from '#manager/health/explain/placement';
 import { changeNode } from '#manager/health/problems/testing/watch';
 import type { DataCluster } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
 import { outcome, story } from '#manager/tasks/scheduler/volumes/testing/stories';
+import { putTracked } from '#model/volumes/tracked';
 import {
   Annotations,
   Backup,
@@ -16,7 +17,6 @@ import {
   NodeVolume,
   TrackedVolume,
 } from '#proto/gen/swarm';
-import { putTracked } from '#proto/model/volumes/tracked';
 import { removeNode } from '../node/removal.ts';
 import { context, createFixture } from '../testing/fixture.ts';
 import { volumeHandlers } from './handlers.ts';

@@ -9,8 +9,8 @@ import {
 import { identify, type Moment } from '#manager/data/volumes/identity';
 import { requireAble, volumesText } from '#manager/data/volumes/nodes';
 import type { WriteTx } from '#manager/state/store/types';
+import { isLost } from '#model/node/basics';
 import { type VolumeOperation, VolumeOperationKind } from '#proto/gen/swarm';
-import { isLost } from '#proto/model/node/basics';
 
 export interface BackupRequest {
   readonly names: readonly string[];

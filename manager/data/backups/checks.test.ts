@@ -6,8 +6,8 @@ import type { ModelRepository } from '#lib/restic/testing/model';
 import { abortable } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
 import { context } from '#manager/control/testing/fixture';
+import { noteDamage } from '#model/backups/damage';
 import { RestoreBackupRequest, TargetCheck } from '#proto/gen/swarm';
-import { noteDamage } from '#proto/model/backups/damage';
 import { partsCount } from './checks.ts';
 import { BackupSite, hourMs, minuteMs } from './testing/site.ts';
 

@@ -4,16 +4,16 @@ import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { Part, Repositories } from '#lib/restic/types';
 import type { LeaderLoopDeps } from '#manager/state/loop/leader-loop';
 import { aheadMsMax, lookMs } from '#manager/tasks/cron/decide';
+import { damageKinds } from '#model/backups/damage';
+import { accessTo, backupTargets, putTarget } from '#model/backups/targets';
+import { deepEqual } from '#model/base/equal';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
 import { type BackupTarget, TargetDamage, TargetDamageKind } from '#proto/gen/swarm';
-import { damageKinds } from '#proto/model/backups/damage';
-import { statePolicyOf } from '#proto/model/backups/target-spec';
-import { accessTo, backupTargets, putTarget } from '#proto/model/backups/targets';
-import { deepEqual } from '#proto/model/equal';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { missingBackupIds, noteMissing } from './missing.ts';
 import { Retries } from './retries.ts';
 import { never } from './schedule.ts';
 import { dayMs } from './state.ts';
+import { statePolicyOf } from './target-spec.ts';
 
 const { LOST, CORRUPT } = TargetDamageKind;
 

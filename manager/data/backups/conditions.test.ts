@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { context } from '#manager/control/testing/fixture';
 import { volumesPerOperationMax } from '#manager/data/volumes/limits';
+import { putTarget } from '#model/backups/targets';
 import { Backup, NodeVolume } from '#proto/gen/swarm';
-import { putTarget } from '#proto/model/backups/targets';
 import { BackupSite } from './testing/site.ts';
 
 async function conditionsOf(site: BackupSite): Promise<string> {

@@ -7,12 +7,12 @@ import { humanSize } from '#lib/text/human';
 import { volumesPerOperationMax } from '#manager/data/volumes/limits';
 import { type ServiceVolume, serviceVolumes, volumeGroup } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
-import { statePolicyOf } from '#proto/model/backups/target-spec';
-import { backupTargets } from '#proto/model/backups/targets';
-import { driverOptionsOf } from '#proto/model/volumes/mounts';
-import { reportedVolume } from '#proto/model/volumes/report';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
+import { backupTargets } from '#model/backups/targets';
+import { driverOptionsOf } from '#model/volumes/mounts';
+import { reportedVolume } from '#model/volumes/report';
+import { trackedVolumes } from '#model/volumes/tracked';
 import { placeKey } from './configured.ts';
+import { statePolicyOf } from './target-spec.ts';
 
 /** Any machine that runs a manager has the memory for a smaller state. */
 export const notableStateBytes = 128 * 1024 * 1024;

@@ -3,15 +3,15 @@
 import { type ServiceVolume, serviceVolumes } from '#manager/state/places/inventory';
 import { tasksOf } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { joinCommands } from '#model/backups/command';
+import { backupLabelsOf, mountsWithBackups } from '#model/backups/labels';
+import { type BackupPolicy, backupPolicyOf, type Quiesce } from '#model/backups/policy';
+import { defaultTarget, targetName } from '#model/backups/targets';
+import { deepEqual } from '#model/base/equal';
+import { reportedRemoval, reportedVolume } from '#model/volumes/report';
+import { trackedVolumes } from '#model/volumes/tracked';
 import { type Mount, type Service, TaskState, type TrackedVolume } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { joinCommands } from '#proto/model/backups/command';
-import { backupLabelsOf, mountsWithBackups } from '#proto/model/backups/labels';
-import { type BackupPolicy, backupPolicyOf, type Quiesce } from '#proto/model/backups/policy';
-import { defaultTarget, targetName } from '#proto/model/backups/targets';
-import { deepEqual } from '#proto/model/equal';
-import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 import type { BackupRequest } from './begin.ts';
 
 export interface ConfiguredVolume extends ServiceVolume {

@@ -4,6 +4,8 @@ import { must } from '#lib/assert';
 import { context } from '#manager/control/testing/fixture';
 import { adviceOf } from '#manager/health/problems/advice';
 import { judgeBackups } from '#manager/health/problems/backups';
+import { stackLabel } from '#model/access/roles';
+import { type Labels, settings } from '#model/settings/table';
 import {
   type Service,
   VolumeBackupStatusState as State,
@@ -11,8 +13,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
-import { type Labels, settings } from '#proto/model/settings/table';
 import { BackupSite, type Volumes } from './testing/site.ts';
 
 const daily = { schedule: '@daily' };

@@ -4,6 +4,10 @@
  */
 import { type ServiceVolume, serviceVolumes } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { msOfTimestamp } from '#model/base/time';
+import { hasReadyCheck } from '#model/probes/ready';
+import { BlockedVolumes } from '#model/volumes/blocked';
 import {
   type BackupStatus,
   type Service,
@@ -11,10 +15,6 @@ import {
   TrackedVolume,
   VolumeBackupStatus,
 } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { hasReadyCheck } from '#proto/model/ready';
-import { msOfTimestamp } from '#proto/model/time';
-import { BlockedVolumes } from '#proto/model/volumes/holds';
 import {
   belongTogether,
   type ConfiguredVolume,

@@ -1,9 +1,9 @@
 /** Finds the last backups that a target no longer has. restic's own check does not miss a snapshot. */
 import type { Repositories } from '#lib/restic/types';
 import type { ReadTx, Store, WriteTx } from '#manager/state/store/types';
+import { backupTargets, putTarget } from '#model/backups/targets';
+import { putTracked, trackedVolumes } from '#model/volumes/tracked';
 import { type BackupTarget, TargetCheck } from '#proto/gen/swarm';
-import { backupTargets, putTarget } from '#proto/model/backups/targets';
-import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
 import type { Found } from './restore/doubts.ts';
 import { readTarget } from './restore/read.ts';
 

@@ -1,8 +1,8 @@
 /** Decides whether the data of a replica needs a backup. Pure. */
 import type { ServiceVolume } from '#manager/state/places/inventory';
-import { hasBackupLabels } from '#proto/model/backups/labels';
-import { isDisposable } from '#proto/model/volumes/away';
-import { isMarkedShared } from '#proto/model/volumes/local-data';
+import { hasBackupLabels } from '#model/backups/labels';
+import { isDisposable } from '#model/volumes/away';
+import { isMarkedShared } from '#model/volumes/local-data';
 
 /** Backup settings overrule the labels of the service: a disposable database may keep its dump there. */
 export function needsBackup({ service: { spec }, mount, isUnwritten }: ServiceVolume): boolean {

@@ -1,13 +1,13 @@
 /** Finds what the services need, and no backup target would bring back. Pure. */
 import { serviceVolumes } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
+import { digestIn, savedImages } from '#model/backups/saved-images';
+import { backupTargets } from '#model/backups/targets';
+import { writtenPathsIn } from '#model/volumes/anonymous';
+import { BlockedVolumes } from '#model/volumes/blocked';
+import { isDataPath } from '#model/volumes/data-mounts';
+import { trackedVolumes } from '#model/volumes/tracked';
 import { type BackupOmission, BackupOmissionKind as Kind, MountType } from '#proto/gen/swarm';
-import { digestIn, savedImages } from '#proto/model/backups/saved-images';
-import { backupTargets } from '#proto/model/backups/targets';
-import { writtenPathsIn } from '#proto/model/volumes/anonymous';
-import { isDataPath } from '#proto/model/volumes/data-mounts';
-import { BlockedVolumes } from '#proto/model/volumes/holds';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { placeKey, serviceName } from './configured.ts';
 import { neededImages } from './images/plan.ts';
 import { needsBackup } from './needs.ts';

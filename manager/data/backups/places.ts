@@ -2,11 +2,11 @@
 import { ShoalError } from '#lib/errors';
 import type { ServiceVolume } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
+import { hostnameOf, isLost } from '#model/node/basics';
+import { BlockedVolumes } from '#model/volumes/blocked';
+import { reportedRemoval, reportedVolume } from '#model/volumes/report';
+import { trackedVolumes } from '#model/volumes/tracked';
 import type { Node } from '#proto/gen/swarm';
-import { hostnameOf, isLost } from '#proto/model/node/basics';
-import { BlockedVolumes } from '#proto/model/volumes/holds';
-import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 
 export interface Place {
   readonly nodeId: string;

@@ -1,10 +1,10 @@
 /** Repairs a target. It needs the repository for itself, and a check follows it. */
 import type { Repositories } from '#lib/restic/types';
 import type { Store, WriteTx } from '#manager/state/store/types';
+import { accessTo, backupTargets, putTarget, targetName } from '#model/backups/targets';
+import { timestampOfMs } from '#model/base/time';
+import { putTracked, trackedVolumes } from '#model/volumes/tracked';
 import type { BackupTarget, TargetCheck } from '#proto/gen/swarm';
-import { accessTo, backupTargets, putTarget, targetName } from '#proto/model/backups/targets';
-import { timestampOfMs } from '#proto/model/time';
-import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
 import { clusterIdOf } from './snapshots.ts';
 
 export interface RepairDeps {

@@ -4,14 +4,18 @@ import type { Snapshot } from '#lib/restic/types';
 import { mayBeLost } from '#manager/data/volumes/guard';
 import type { ReadTx } from '#manager/state/store/types';
 import { aheadMsMax } from '#manager/tasks/cron/decide';
+import { targetName } from '#model/backups/targets';
+import { msOfTimestamp } from '#model/base/time';
+import {
+  type Retention,
+  type RetentionRule,
+  retentionRules,
+} from '#model/settings/types/retention';
 import type { BackupTarget } from '#proto/gen/swarm';
-import { type Retention, type RetentionRule, retentionRules } from '#proto/model/backups/retention';
-import { statePolicyOf } from '#proto/model/backups/target-spec';
-import { targetName } from '#proto/model/backups/targets';
-import { msOfTimestamp } from '#proto/model/time';
 import { belongTogether, configuredVolumes } from './configured.ts';
 import { never } from './schedule.ts';
 import { dayMs } from './state.ts';
+import { statePolicyOf } from './target-spec.ts';
 
 type Keep = Exclude<Retention, 'all'>;
 

@@ -5,9 +5,9 @@
 import { isReady } from '#manager/data/volumes/nodes';
 import type { ReadTx } from '#manager/state/store/types';
 import { aheadMsMax } from '#manager/tasks/cron/decide';
+import { msOfTimestamp } from '#model/base/time';
+import { isOpen, openOperations, volumeOperations } from '#model/volumes/operations';
 import { type VolumeOperation, VolumeOperationKind, VolumeOperationPhase } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
-import { isOpen, openOperations, volumeOperations } from '#proto/model/volumes/operations';
 import { type ConfiguredVolume, groupKey, placeKey } from './configured.ts';
 
 export const never = Number.POSITIVE_INFINITY;

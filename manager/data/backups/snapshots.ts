@@ -1,8 +1,8 @@
 /** Turns the snapshots of restic into the backups that the API shows. */
 import type { Snapshot } from '#lib/restic/types';
 import type { ReadTx } from '#manager/state/store/types';
+import { timestampOfMs } from '#model/base/time';
 import { Backup } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
 
 export function backupOf(snapshot: Snapshot, target: string): Backup {
   const { id, timeMs, volumeId, volumeName, hostname, operationId, sizeBytes } = snapshot;

@@ -2,17 +2,17 @@
 import { sha256Hex } from '#lib/sha256';
 import type { ReadTx } from '#manager/state/store/types';
 import { aheadMsMax } from '#manager/tasks/cron/decide';
+import { alertFailures, alertLedgers } from '#model/alerts/records';
+import { savedImages } from '#model/backups/saved-images';
+import { backupTargets } from '#model/backups/targets';
+import { msOfTimestamp } from '#model/base/time';
+import { roleChanges } from '#model/events/role-changes';
+import { problemRecords } from '#model/problems/open';
+import { volumeOperations } from '#model/volumes/operations';
+import { nodeOutages, trackedVolumes } from '#model/volumes/tracked';
 import type { BackupTarget, Meta } from '#proto/gen/swarm';
-import { alertFailures, alertLedgers } from '#proto/model/alerts/records';
-import { savedImages } from '#proto/model/backups/saved-images';
-import { statePolicyOf } from '#proto/model/backups/target-spec';
-import { backupTargets } from '#proto/model/backups/targets';
-import { roleChanges } from '#proto/model/events/role-changes';
-import { problemRecords } from '#proto/model/problems';
-import { msOfTimestamp } from '#proto/model/time';
-import { volumeOperations } from '#proto/model/volumes/operations';
-import { nodeOutages, trackedVolumes } from '#proto/model/volumes/tracked';
 import { never } from './schedule.ts';
+import { statePolicyOf } from './target-spec.ts';
 
 export const dayMs = 24 * 3_600_000;
 /** A drain changes many owners, which need not get a backup each. */

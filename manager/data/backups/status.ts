@@ -6,6 +6,17 @@ import { isReady } from '#manager/data/volumes/nodes';
 import { type ServiceVolume, serviceVolumes } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
 import { recoveryCommand, recoveryOf } from '#manager/tasks/scheduler/volumes/recovery';
+import { warningPrefix } from '#model/backups/command';
+import { damageWarning, endangersBackups, isDamagedBackup } from '#model/backups/damage';
+import { parseBackupPolicy } from '#model/backups/policy';
+import { backupTargets, targetName } from '#model/backups/targets';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { refusalOf } from '#model/base/validate';
+import { isLost } from '#model/node/basics';
+import { normalImageName } from '#model/updates/lists';
+import { BlockedVolumes } from '#model/volumes/blocked';
+import { verbOf } from '#model/volumes/operations';
+import { trackedVolumes } from '#model/volumes/tracked';
 import {
   BackupStatus,
   type BackupTarget,
@@ -14,17 +25,6 @@ import {
   VolumeBackupStatus,
   type VolumeOperation,
 } from '#proto/gen/swarm';
-import { warningPrefix } from '#proto/model/backups/command';
-import { damageWarning, endangersBackups, isDamagedBackup } from '#proto/model/backups/damage';
-import { parseBackupPolicy } from '#proto/model/backups/policy';
-import { backupTargets, targetName } from '#proto/model/backups/targets';
-import { isLost } from '#proto/model/node/basics';
-import { normalImageName } from '#proto/model/revision/lists';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
-import { refusalOf } from '#proto/model/validate/common';
-import { BlockedVolumes } from '#proto/model/volumes/holds';
-import { verbOf } from '#proto/model/volumes/operations';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 import {
   type ConfiguredVolume,
   configuredVolumes,

@@ -11,18 +11,18 @@ import type { BackUpState, Repositories, Snapshot } from '#lib/restic/types';
 import { withEither } from '#lib/signal';
 import type { LeaderLoopDeps } from '#manager/state/loop/leader-loop';
 import { lookMs } from '#manager/tasks/cron/decide';
-import { type Backup, type BackupTarget, VolumeOperationKind } from '#proto/gen/swarm';
 import {
   accessTo,
   backupTargets,
   operationsOn,
   putTarget,
   requireTarget,
-} from '#proto/model/backups/targets';
-import { deepEqual } from '#proto/model/equal';
-import { timestampOfMs } from '#proto/model/time';
-import { volumeOperations } from '#proto/model/volumes/operations';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
+} from '#model/backups/targets';
+import { deepEqual } from '#model/base/equal';
+import { timestampOfMs } from '#model/base/time';
+import { volumeOperations } from '#model/volumes/operations';
+import { trackedVolumes } from '#model/volumes/tracked';
+import { type Backup, type BackupTarget, VolumeOperationKind } from '#proto/gen/swarm';
 import { TargetChecks } from './checks.ts';
 import { ImageSaver } from './images/saver.ts';
 import type { ImageAccess } from './images/types.ts';

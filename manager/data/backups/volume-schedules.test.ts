@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { context } from '#manager/control/testing/fixture';
 import { putRecord } from '#manager/state/places/records';
+import { msOfTimestamp } from '#model/base/time';
+import { volumeNamesOf, volumeOperations } from '#model/volumes/operations';
 import {
   NodeVolume,
   ReplicaVolumes,
@@ -11,8 +13,6 @@ import {
   VolumePlace,
   VolumeSupport,
 } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
-import { volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
 import { BackupSite, hourMs, minuteMs } from './testing/site.ts';
 
 const hourly = { schedule: '@hourly' };

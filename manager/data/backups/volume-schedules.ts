@@ -8,13 +8,13 @@ import { openOperationsMax } from '#manager/data/volumes/limits';
 import { type RandomLoopDeps, wakeOn } from '#manager/state/loop/leader-loop';
 import type { Change, ReadTx, WriteTx } from '#manager/state/store/types';
 import { lookMs } from '#manager/tasks/cron/decide';
+import { requireTarget } from '#model/backups/targets';
+import { timestampOfMs } from '#model/base/time';
+import { hostnameOf } from '#model/node/basics';
+import { openOperations, volumeOperations } from '#model/volumes/operations';
+import { replicaVolumes } from '#model/volumes/replica-volumes';
+import { putTracked, trackedOn, trackedVolumes } from '#model/volumes/tracked';
 import { OperationVolume, VolumeOperation, VolumeOperationKind } from '#proto/gen/swarm';
-import { requireTarget } from '#proto/model/backups/targets';
-import { hostnameOf } from '#proto/model/node/basics';
-import { timestampOfMs } from '#proto/model/time';
-import { openOperations, volumeOperations } from '#proto/model/volumes/operations';
-import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
-import { putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
 import { beginBackup } from './begin.ts';
 import {
   type ConfiguredVolume,

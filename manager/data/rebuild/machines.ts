@@ -4,6 +4,13 @@ import { printable } from '#lib/text/printable';
 import { serviceName } from '#manager/data/backups/configured';
 import { isReady } from '#manager/data/volumes/nodes';
 import type { WriteTx } from '#manager/state/store/types';
+import { parseConstraint } from '#model/base/constraint';
+import { deepEqual } from '#model/base/equal';
+import { runsShoald } from '#model/levels/nodes';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { isRebooting, upkeepLabels } from '#model/node/reboot';
+import { ownMachine } from '#model/rebuild/record';
+import { settings } from '#model/settings/table';
 import {
   Annotations,
   FormerNode,
@@ -14,13 +21,6 @@ import {
   type Rebuild,
   type TaskSpec,
 } from '#proto/gen/swarm';
-import { parseConstraint } from '#proto/model/constraint';
-import { deepEqual } from '#proto/model/equal';
-import { runsShoald } from '#proto/model/levels/nodes';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { isRebooting, upkeepLabels } from '#proto/model/node/reboot';
-import { ownMachine } from '#proto/model/rebuild';
-import { settings } from '#proto/model/settings/table';
 import { withClusterLabels, withTaskSpecs } from './prepare.ts';
 import { withSurplus } from './surplus.ts';
 

@@ -6,6 +6,14 @@ import { type ServiceVolume, serviceVolumes } from '#manager/state/places/invent
 import { placeOn } from '#manager/state/places/places';
 import { allRecords, isSlot, putRecord, storedRecord } from '#manager/state/places/records';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { timestampOfMs } from '#model/base/time';
+import { hostnameOf, isLost } from '#model/node/basics';
+import { loadKeyOf } from '#model/rebuild/record';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
+import { asSet } from '#model/updates/lists';
+import { awayLabelsOf, isDisposable } from '#model/volumes/away';
+import { replicaVolumesKey } from '#model/volumes/replica-volumes';
 import {
   type AdvanceRebuildRequest,
   RebuildVolumeOutcome as Outcome,
@@ -15,14 +23,6 @@ import {
   type VolumePlace,
   VolumePlaceState,
 } from '#proto/gen/swarm';
-import { hostnameOf, isLost } from '#proto/model/node/basics';
-import { loadKeyOf } from '#proto/model/rebuild';
-import { asSet } from '#proto/model/revision/lists';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
-import { timestampOfMs } from '#proto/model/time';
-import { awayLabelsOf, isDisposable } from '#proto/model/volumes/away';
-import { replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
 import { addressLabelsOf, withClusterLabels } from './prepare.ts';
 import { withOutcomes } from './recover.ts';
 

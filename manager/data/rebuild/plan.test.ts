@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Found } from '#manager/data/backups/restore/doubts';
+import { rebuildKey, rebuilds } from '#model/rebuild/record';
 import { Rebuild, StoreSnapshot } from '#proto/gen/swarm';
-import { rebuildKey, rebuilds } from '#proto/model/rebuild';
 import { withoutUndone } from './plan.ts';
 
 function backup(id: string, timeMs: number): Found {

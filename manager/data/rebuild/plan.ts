@@ -15,6 +15,7 @@ import {
   seriesNamed,
 } from '#manager/data/backups/restore/series';
 import { backupOf } from '#manager/data/backups/snapshots';
+import { orderedOf } from '#manager/data/volumes/backup-order';
 import { replicaFolders } from '#manager/state/places/folders';
 import {
   nextTaskOf,
@@ -25,6 +26,18 @@ import {
 import { isSlot } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
 import { nodeTieOf } from '#manager/tasks/scheduler/volumes/destination';
+import { stackOf } from '#model/access/roles';
+import { fillsVolume } from '#model/files/carried';
+import { rebuilds } from '#model/rebuild/record';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
+import { asSet } from '#model/updates/lists';
+import { awayLabelsOf, isDisposable } from '#model/volumes/away';
+import { dataPathsOf } from '#model/volumes/local-data';
+import { driverOptionsOf, namedVolumeMounts } from '#model/volumes/mounts';
+import { type Host, namesOn } from '#model/volumes/names';
+import { nodeBoundSources } from '#model/volumes/node-bound';
+import { normalSource } from '#model/volumes/normal-path';
 import {
   type Backup,
   NodeDescription,
@@ -34,19 +47,6 @@ import {
   type Service,
   type StoreSnapshot,
 } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { orderedOf } from '#proto/model/backups/order';
-import { fillsVolume } from '#proto/model/files/carried';
-import { rebuilds } from '#proto/model/rebuild';
-import { asSet } from '#proto/model/revision/lists';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
-import { awayLabelsOf, isDisposable } from '#proto/model/volumes/away';
-import { dataPathsOf } from '#proto/model/volumes/local-data';
-import { driverOptionsOf, namedVolumeMounts } from '#proto/model/volumes/mounts';
-import { type Host, namesOn } from '#proto/model/volumes/names';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
-import { normalSource } from '#proto/model/volumes/normal-path';
 
 export interface DataPlan {
   readonly volumes: readonly RebuildVolume[];

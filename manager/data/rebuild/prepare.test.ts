@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { volumeOperations } from '#model/volumes/operations';
 import {
   Cluster,
   ContainerSpec,
@@ -22,7 +23,6 @@ import {
   VolumeOperation,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { volumeOperations } from '#proto/model/volumes/operations';
 import { forRebuild, forRehearsal } from './prepare.ts';
 
 test('rebuild: the saved state → no node has an address, and only ended slots keep their tasks', () => {

@@ -1,4 +1,9 @@
 /** Changes the state of a lost swarm so that a rebuild or a rehearsal can begin with it. Pure. */
+
+import { closedTaskSpec } from '#manager/model/rehearsal/tasks';
+import { isActive, isTerminal, observedState } from '#model/base/task-state';
+import { settings } from '#model/settings/table';
+import { isOpen, volumeOperations } from '#model/volumes/operations';
 import {
   CAConfig,
   type Cluster,
@@ -13,10 +18,6 @@ import {
   type Task,
   type TaskSpec,
 } from '#proto/gen/swarm';
-import { closedTaskSpec } from '#proto/model/rehearsal/tasks';
-import { settings } from '#proto/model/settings/table';
-import { isActive, isTerminal, observedState } from '#proto/model/task-state';
-import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
 
 const addressLabels: readonly string[] = [settings.edgeAddress.name, settings.edgeAddressJob.name];
 

@@ -11,16 +11,16 @@ import { Heirs } from '#manager/state/places/heirs';
 import { type ServiceVolume, serviceVolumes } from '#manager/state/places/inventory';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { Destinations } from '#manager/tasks/scheduler/volumes/destination';
+import { hostnameOf, isLost } from '#model/node/basics';
+import { openOperations, operationOn } from '#model/volumes/operations';
+import { reportedVolume } from '#model/volumes/report';
+import { trackedOn } from '#model/volumes/tracked';
 import {
   type Node,
   RebuildVolumeOutcome as Outcome,
   type Rebuild,
   type RebuildVolume,
 } from '#proto/gen/swarm';
-import { hostnameOf, isLost } from '#proto/model/node/basics';
-import { openOperations, operationOn } from '#proto/model/volumes/operations';
-import { reportedVolume } from '#proto/model/volumes/report';
-import { trackedOn } from '#proto/model/volumes/tracked';
 import { nameOn } from './plan.ts';
 
 /** Volumes of one former node that return together. */

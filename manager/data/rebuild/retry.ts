@@ -3,13 +3,13 @@ import type { Repositories } from '#lib/restic/types';
 import type { Found } from '#manager/data/backups/restore/doubts';
 import { readTarget } from '#manager/data/backups/restore/read';
 import type { ReadTx } from '#manager/state/store/types';
+import { requireTarget } from '#model/backups/targets';
+import { operationOn } from '#model/volumes/operations';
 import {
   RebuildVolumeOutcome as Outcome,
   type Rebuild,
   type RebuildVolume,
 } from '#proto/gen/swarm';
-import { requireTarget } from '#proto/model/backups/targets';
-import { operationOn } from '#proto/model/volumes/operations';
 import { planVerifiedData } from './plan.ts';
 
 /** Holds only after `withOutcomes`. */

@@ -3,21 +3,21 @@ import { configuredVolumes, serviceName } from '#manager/data/backups/configured
 import { neededImages } from '#manager/data/backups/images/plan';
 import { omissionsOf } from '#manager/data/backups/omissions';
 import type { ReadTx } from '#manager/state/store/types';
+import { users } from '#model/access/users';
+import { digestIn, savedImages } from '#model/backups/saved-images';
+import { certifiedHosts } from '#model/dashboard/site';
+import { routedHosts } from '#model/edge/routes';
+import { followedStacks } from '#model/git/followed';
+import { hostnameOf } from '#model/node/basics';
+import { settings } from '#model/settings/table';
+import { asSet } from '#model/updates/lists';
+import { trackedVolumes } from '#model/volumes/tracked';
 import {
   BackupOmissionKind,
   RebuildVolumeOutcome as Outcome,
   type Rebuild,
   RebuildStatus,
 } from '#proto/gen/swarm';
-import { users } from '#proto/model/access/users';
-import { digestIn, savedImages } from '#proto/model/backups/saved-images';
-import { certifiedHosts } from '#proto/model/dashboard/site';
-import { routedHosts } from '#proto/model/edge/routes';
-import { followedStacks } from '#proto/model/git/followed';
-import { hostnameOf } from '#proto/model/node/basics';
-import { asSet } from '#proto/model/revision/lists';
-import { settings } from '#proto/model/settings/table';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { awaitedClaims, dueLoads } from './phases.ts';
 import { addressLabelsOf } from './prepare.ts';
 import { loadCommandText } from './recover.ts';

@@ -1,10 +1,11 @@
 /** Finds the volumes of a rebuild for which no machine is left, before any machine has joined. Pure. */
+
+import { ownMachine } from '#model/rebuild/record';
 import {
   RebuildVolumeOutcome as Outcome,
   type Rebuild,
   type RebuildVolume,
 } from '#proto/gen/swarm';
-import { ownMachine } from '#proto/model/rebuild';
 
 type Group = readonly RebuildVolume[];
 

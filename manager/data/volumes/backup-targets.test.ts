@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { damaged } from '#lib/restic/damage';
 import { repositoryAt } from '#lib/restic/testing/fixtures';
+import { requireTarget } from '#model/backups/targets';
 import { TargetDamageKind } from '#proto/gen/swarm';
-import { requireTarget } from '#proto/model/backups/targets';
 import { assertWhole, backUp, started } from './testing/checks.ts';
 
 test('restore: into a new volume → another series, and the task runs on', async (t) => {

@@ -8,6 +8,12 @@ import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import { serviceVolumes } from '#manager/state/places/inventory';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { timestampOfMs } from '#model/base/time';
+import { hostnameOf } from '#model/node/basics';
+import { removalCommand } from '#model/node/rejoin';
+import { openOperations, putOperation, verbOf, volumeNamesOf } from '#model/volumes/operations';
+import { putTracked, trackedOn } from '#model/volumes/tracked';
 import {
   type Node,
   NodeRole,
@@ -16,17 +22,6 @@ import {
   VolumeOperation,
   VolumeOperationKind,
 } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { hostnameOf } from '#proto/model/node/basics';
-import { removalCommand } from '#proto/model/node/rejoin';
-import { timestampOfMs } from '#proto/model/time';
-import {
-  openOperations,
-  putOperation,
-  verbOf,
-  volumeNamesOf,
-} from '#proto/model/volumes/operations';
-import { putTracked, trackedOn } from '#proto/model/volumes/tracked';
 import { heirOf, type Identity, identify, type Moment } from './identity.ts';
 import { openOperationsMax, volumesPerOperationMax } from './limits.ts';
 import { refusal, requireAble, volumesText } from './nodes.ts';

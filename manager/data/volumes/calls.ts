@@ -6,6 +6,20 @@ import { printable } from '#lib/text/printable';
 import { serviceVolumes } from '#manager/state/places/inventory';
 import type { WriteTx } from '#manager/state/store/types';
 import { imageTasks } from '#manager/tasks/scheduler/volumes/destination';
+import { stackOf } from '#model/access/roles';
+import { warningPrefix } from '#model/backups/command';
+import {
+  damagedDownload,
+  noteDamage,
+  reportedDamage,
+  requireSoundTarget,
+} from '#model/backups/damage';
+import { accessOf } from '#model/backups/targets';
+import { msOfTimestamp } from '#model/base/time';
+import { isBuilt } from '#model/images/built';
+import { withCurrentLogin } from '#model/images/login';
+import { holderOf, isCopy, putOperation, volumeNamesOf } from '#model/volumes/operations';
+import { putTracked, trackedVolumes } from '#model/volumes/tracked';
 import {
   AdoptedVolume,
   CaptureVolumesRequestStep,
@@ -22,21 +36,7 @@ import {
   type VolumeOperation,
   VolumeOperationKind,
 } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { warningPrefix } from '#proto/model/backups/command';
-import {
-  damagedDownload,
-  noteDamage,
-  reportedDamage,
-  requireSoundTarget,
-} from '#proto/model/backups/damage';
-import { orderedOf } from '#proto/model/backups/order';
-import { accessOf } from '#proto/model/backups/targets';
-import { isBuilt } from '#proto/model/images/built';
-import { withCurrentLogin } from '#proto/model/images/login';
-import { msOfTimestamp } from '#proto/model/time';
-import { holderOf, isCopy, putOperation, volumeNamesOf } from '#proto/model/volumes/operations';
-import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
+import { orderedOf } from './backup-order.ts';
 import { keepsCopies } from './chores/plan.ts';
 import { excludeMissing, includeLate, lateNames, unreportedNames } from './late-volumes.ts';
 import { callMsMax, longCallMsMax, noteCharsMax, notesMax } from './limits.ts';

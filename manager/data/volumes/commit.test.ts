@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { context } from '#manager/control/testing/fixture';
 import { BackupSite } from '#manager/data/backups/testing/site';
+import { putTracked } from '#model/volumes/tracked';
 import { RestoreBackupRequest } from '#proto/gen/swarm';
-import { putTracked } from '#proto/model/volumes/tracked';
 import { changeOwner } from './commit.ts';
 
 test('a restore → the last backup is the newer of the recorded one and the restored one', () =>

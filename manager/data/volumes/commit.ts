@@ -3,6 +3,9 @@
 import { isAfter } from '#lib/restic/order';
 import { handOver } from '#manager/state/places/hand-over';
 import type { WriteTx } from '#manager/state/store/types';
+import { timestampOfMs } from '#model/base/time';
+import { volumeNamesOf } from '#model/volumes/operations';
+import { movedCopyKeptMs, putTracked, trackedOn, trackedVolumes } from '#model/volumes/tracked';
 import {
   type Backup,
   FormerCopy,
@@ -11,15 +14,7 @@ import {
   type VolumeOperation,
   VolumeOperationKind,
 } from '#proto/gen/swarm';
-import { orderedOf } from '#proto/model/backups/order';
-import { timestampOfMs } from '#proto/model/time';
-import { volumeNamesOf } from '#proto/model/volumes/operations';
-import {
-  movedCopyKeptMs,
-  putTracked,
-  trackedOn,
-  trackedVolumes,
-} from '#proto/model/volumes/tracked';
+import { orderedOf } from './backup-order.ts';
 
 /** Gives the volumes to the operation's target, each with a generation above all of its copies. */
 export function changeOwner(tx: WriteTx, operation: VolumeOperation, nowMs: number): void {

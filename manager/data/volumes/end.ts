@@ -1,6 +1,10 @@
 /** Ends an operation. The caller provides the transaction. */
 import { serviceVolumes } from '#manager/state/places/inventory';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { timestampOfMs } from '#model/base/time';
+import { putOperation } from '#model/volumes/operations';
+import { reportedVolume } from '#model/volumes/report';
+import { putTracked, trackedVolumes } from '#model/volumes/tracked';
 import {
   type BackupPeers,
   type TrackedVolume,
@@ -8,10 +12,6 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
-import { putOperation } from '#proto/model/volumes/operations';
-import { reportedVolume } from '#proto/model/volumes/report';
-import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
 import { backupPeersMax, failedUploadsMax } from './limits.ts';
 
 const { UPLOADING, SUCCEEDED, FAILED } = VolumeOperationPhase;

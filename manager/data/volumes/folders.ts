@@ -4,8 +4,8 @@ import { type Folder, folderOf, replicaFolders } from '#manager/state/places/fol
 import { nextTaskOf } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
 import { withCopy, withoutData } from '#manager/tasks/scheduler/volumes/volume-plan';
+import { mayLeaveVolumes } from '#model/volumes/away';
 import type { Node, Service, Task } from '#proto/gen/swarm';
-import { mayLeaveVolumes } from '#proto/model/volumes/away';
 
 export interface TiedReplica {
   readonly service: Service;

@@ -3,14 +3,14 @@ import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { timestampOfMs } from '#model/base/time';
+import { runsShoald } from '#model/levels/nodes';
+import { hostnameOf } from '#model/node/basics';
+import { removalCommand } from '#model/node/rejoin';
+import { BlockedVolumes, isOutdated, recordOfReported } from '#model/volumes/blocked';
+import { reportedRemoval, reportedVolume } from '#model/volumes/report';
+import { isTwin, putTracked, trackedOn, trackedVolumes } from '#model/volumes/tracked';
 import { type Node, NodeRole, type NodeVolume, TrackedVolume } from '#proto/gen/swarm';
-import { runsShoald } from '#proto/model/levels/nodes';
-import { hostnameOf } from '#proto/model/node/basics';
-import { removalCommand } from '#proto/model/node/rejoin';
-import { timestampOfMs } from '#proto/model/time';
-import { BlockedVolumes, isOutdated, recordOfReported } from '#proto/model/volumes/holds';
-import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
-import { isTwin, putTracked, trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
 import { isReady } from './nodes.ts';
 
 /** How far a node may be ahead of a store that was restored: one for each move since. */

@@ -4,11 +4,11 @@
  * the restore began. And an owner lacks a volume if its recovery has failed after the commit.
  */
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { BlockedVolumes } from '#model/volumes/blocked';
+import { putOperation } from '#model/volumes/operations';
+import { reportedVolume } from '#model/volumes/report';
+import { putTracked, trackedVolumes } from '#model/volumes/tracked';
 import { type VolumeOperation, VolumeOperationKind } from '#proto/gen/swarm';
-import { BlockedVolumes } from '#proto/model/volumes/holds';
-import { putOperation } from '#proto/model/volumes/operations';
-import { reportedVolume } from '#proto/model/volumes/report';
-import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
 import { type Moment, track } from './identity.ts';
 
 /** The target needs no such care: it sets aside whatever has the name when it publishes its copy. */

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { volumeNamesOf } from '#model/volumes/operations';
 import {
   ContainerSpec,
   Mount,
@@ -16,7 +17,6 @@ import {
   TaskSpec,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { volumeNamesOf } from '#proto/model/volumes/operations';
 import { failing, started } from './testing/checks.ts';
 
 const { STOPPING, SUCCEEDED } = VolumeOperationPhase;

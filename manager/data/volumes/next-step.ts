@@ -3,16 +3,16 @@
  * the phase is in the leader's memory, and a new leader does it again.
  */
 import type { ReadTx } from '#manager/state/store/types';
+import { taskForCommand } from '#model/backups/command';
+import { isLost } from '#model/node/basics';
+import { defersTasks } from '#model/rebuild/record';
+import { holderOf } from '#model/volumes/operations';
 import {
   type OperationVolume,
   type VolumeOperation,
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { taskForCommand } from '#proto/model/backups/command';
-import { isLost } from '#proto/model/node/basics';
-import { defersTasks } from '#proto/model/rebuild';
-import { holderOf } from '#proto/model/volumes/operations';
 import { lateNames } from './late-volumes.ts';
 import * as limits from './limits.ts';
 import { isReady } from './nodes.ts';

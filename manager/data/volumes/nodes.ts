@@ -3,8 +3,8 @@ import { ShoalError } from '#lib/errors';
 import { installAdviceFor } from '#lib/process/packages';
 import { printable } from '#lib/text/printable';
 import type { ReadTx } from '#manager/state/store/types';
+import { hostnameOf, isLost } from '#model/node/basics';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
-import { hostnameOf, isLost } from '#proto/model/node/basics';
 
 export type Program = 'rsync' | 'restic';
 

@@ -1,21 +1,21 @@
 /** Finds what keeps an operation from going on, in the state of the cluster. Pure. */
 
 import { ShoalError } from '#lib/errors';
+import { isUpdateOpen } from '#manager/model/open-update';
 import { volumeGroup } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
 import { drainMsOf } from '#manager/tasks/orchestrator/task';
 import { isPaused } from '#manager/tasks/orchestrator/update/status';
 import { chooseDestination, nodeTieOf } from '#manager/tasks/scheduler/volumes/destination';
+import { observedState } from '#model/base/task-state';
+import { hostnameOf, isLost } from '#model/node/basics';
+import { openRelease } from '#model/release/release';
+import { stopGraceMs } from '#model/service/defaults';
+import { oneOffOf, runsToItsEnd } from '#model/service/one-off';
+import { holderOf, volumeNamesOf } from '#model/volumes/operations';
+import { trackedVolumes } from '#model/volumes/tracked';
+import { volumeUsers } from '#model/volumes/users';
 import { type Task, TaskState, type VolumeOperation, VolumeOperationKind } from '#proto/gen/swarm';
-import { hostnameOf, isLost } from '#proto/model/node/basics';
-import { oneOffOf, runsToItsEnd } from '#proto/model/one-off';
-import { openRelease } from '#proto/model/release/release';
-import { isUpdateOpen } from '#proto/model/scaling/open-update';
-import { stopGraceMs } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
-import { holderOf, volumeNamesOf } from '#proto/model/volumes/operations';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
-import { volumeUsers } from '#proto/model/volumes/users';
 import { heirOf } from './identity.ts';
 import { isReady } from './nodes.ts';
 

@@ -4,15 +4,10 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { Commit } from '#manager/state/store/types';
+import { msOfTimestamp } from '#model/base/time';
+import { isOpen, openOperations, volumeNamesOf, volumeOperations } from '#model/volumes/operations';
+import { trackedVolumes } from '#model/volumes/tracked';
 import { type VolumeOperation, VolumeOperationStatus } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
-import {
-  isOpen,
-  openOperations,
-  volumeNamesOf,
-  volumeOperations,
-} from '#proto/model/volumes/operations';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { participantsOf } from './obstacles.ts';
 import { noProgress, OperationRun, type RunDeps } from './run.ts';
 import { Turns } from './turns.ts';

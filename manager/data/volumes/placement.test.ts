@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { allRecords, putRecord } from '#manager/state/places/records';
 import { nodeMemoryBytes } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
+import { observedState } from '#model/base/task-state';
 import { TaskState } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
 import { assertWhole, backUp, hanging, started } from './testing/checks.ts';
 import type { StorageCluster } from './testing/storage-cluster.ts';
 

@@ -11,6 +11,15 @@ import { allRecords, isSlot } from '#manager/state/places/records';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { isPending } from '#manager/tasks/scheduler/mirror';
 import { awaitedVolume } from '#manager/tasks/scheduler/volumes/volume-plan';
+import { hostnameOf, isLost } from '#model/node/basics';
+import { isActive, occupies } from '#model/node/occupancy';
+import { runsToItsEnd } from '#model/service/one-off';
+import { asSet } from '#model/updates/lists';
+import { BlockedVolumes } from '#model/volumes/blocked';
+import { normalSource } from '#model/volumes/normal-path';
+import { reportedVolume } from '#model/volumes/report';
+import { putTracked, trackedVolumes } from '#model/volumes/tracked';
+import { mountedNames, volumeUsers } from '#model/volumes/users';
 import {
   type AbandonVolumeRequest,
   LeftVolumes,
@@ -20,15 +29,6 @@ import {
   type UseVolumeRequest,
   type VolumePlace,
 } from '#proto/gen/swarm';
-import { hostnameOf, isLost } from '#proto/model/node/basics';
-import { isActive, occupies } from '#proto/model/node/occupancy';
-import { runsToItsEnd } from '#proto/model/one-off';
-import { asSet } from '#proto/model/revision/lists';
-import { BlockedVolumes } from '#proto/model/volumes/holds';
-import { normalSource } from '#proto/model/volumes/normal-path';
-import { reportedVolume } from '#proto/model/volumes/report';
-import { putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
-import { mountedNames, volumeUsers } from '#proto/model/volumes/users';
 import { refuseBusy } from './begin.ts';
 import { folderRemovalWarnings, tiedReplicas } from './folders.ts';
 import { neededOn, removalWarnings } from './guard.ts';

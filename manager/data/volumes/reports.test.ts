@@ -2,6 +2,9 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
+import { timestampOfMs } from '#model/base/time';
+import { BlockedVolumes } from '#model/volumes/blocked';
+import { putTracked } from '#model/volumes/tracked';
 import {
   type Backup,
   Node,
@@ -9,9 +12,6 @@ import {
   NodeVolume,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
-import { BlockedVolumes } from '#proto/model/volumes/holds';
-import { putTracked } from '#proto/model/volumes/tracked';
 import { unrecoveredVolumes } from './drain/unrecovered.ts';
 import * as limits from './limits.ts';
 import { leaveNode, useVolume } from './places.ts';

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { must } from '#lib/assert';
 import { admit } from '#manager/control/service/admission';
 import { adviceOf } from '#manager/health/problems/advice';
+import { obstacleOf } from '#manager/tasks/orchestrator/release/obstacles';
 import type { DataCluster, Settings } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
 import { outcome, story } from '#manager/tasks/scheduler/volumes/testing/stories';
+import { validateServiceSpec } from '#model/checks/service';
+import { splitWarnings } from '#model/checks/split-volumes';
+import { whyNoOverlap } from '#model/updates/order';
 import { Annotations, type Service, type ServiceSpec } from '#proto/gen/swarm';
-import { whyNoOverlap } from '#proto/model/edge/update-order';
-import { obstacleOf } from '#proto/model/release/obstacles';
-import { validateServiceSpec } from '#proto/model/validate/service';
-import { splitWarnings } from '#proto/model/volumes/split';
 import { refuseSplitData } from './split.ts';
 
 const labels = { 'shoal.volumes.together': 'true' };

@@ -3,6 +3,12 @@
 import { ShoalError } from '#lib/errors';
 import { allRecords } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
+import { commonData, togetherLabel } from '#model/checks/split-volumes';
+import { hostnameOf } from '#model/node/basics';
+import { isActive } from '#model/node/occupancy';
+import { commonKinds, folderKindsOf } from '#model/volumes/folders';
+import { dataText, mountsSource, staysTogether } from '#model/volumes/local-data';
+import { namesOn } from '#model/volumes/names';
 import {
   type Mount,
   type Service,
@@ -10,12 +16,6 @@ import {
   Task,
   VolumePlaceState,
 } from '#proto/gen/swarm';
-import { hostnameOf } from '#proto/model/node/basics';
-import { isActive } from '#proto/model/node/occupancy';
-import { commonKinds, folderKindsOf } from '#proto/model/volumes/folders';
-import { dataText, mountsSource, staysTogether } from '#proto/model/volumes/local-data';
-import { namesOn } from '#proto/model/volumes/names';
-import { commonData, togetherLabel } from '#proto/model/volumes/split';
 
 const namedNodesMax = 5;
 

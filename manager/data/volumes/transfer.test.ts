@@ -9,8 +9,8 @@ import { abortable, ignoreRejection } from '#lib/signal';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { ModelCopier } from '#machine/volumes/copy/testing/model-copier';
 import type { DirectLink, DirectLinks, TreeCopier } from '#machine/volumes/copy/types';
+import { brokenLink } from '#model/volumes/transfer';
 import { AgentService, createVolumeRef, createVolumeWork } from '#proto/gen/shoal';
-import { brokenLink } from '#proto/model/volumes/transfer';
 import { causeDeadlineMs, copyPass, type PassProgress, type TransferDeps } from './transfer.ts';
 
 class TestNode {

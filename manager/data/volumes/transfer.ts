@@ -9,6 +9,7 @@ import { Limiter } from '#lib/limiter';
 import type { Client } from '#lib/rpc/types';
 import { withEither } from '#lib/signal';
 import type { Store } from '#manager/state/store/types';
+import { isBrokenLink } from '#model/volumes/transfer';
 import {
   type AgentService,
   createTransferRequest,
@@ -17,7 +18,6 @@ import {
   type VolumeRef,
   type VolumeWork,
 } from '#proto/gen/shoal';
-import { isBrokenLink } from '#proto/model/volumes/transfer';
 
 /** Volumes of one pass that are copied at the same time. */
 const volumesAtOnceMax = 4;

@@ -2,15 +2,15 @@
 import { ShoalError } from '#lib/errors';
 import { shortened } from '#lib/text/printable';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
-import { type VolumeOperation, VolumeOperationKind, VolumeOperationPhase } from '#proto/gen/swarm';
-import { isLost } from '#proto/model/node/basics';
+import { isLost } from '#model/node/basics';
 import {
   isOpen,
   putOperation,
   verbOf,
   volumeNamesOf,
   volumeOperations,
-} from '#proto/model/volumes/operations';
+} from '#model/volumes/operations';
+import { type VolumeOperation, VolumeOperationKind, VolumeOperationPhase } from '#proto/gen/swarm';
 import { changeOwner, giveBack } from './commit.ts';
 import { endOperation } from './end.ts';
 import { errorCharsMax } from './limits.ts';

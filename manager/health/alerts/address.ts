@@ -5,11 +5,11 @@ import { isShoalError, refuse } from '#lib/errors';
 import { printable } from '#lib/text/printable';
 import { unwrapped } from '#lib/text/secret-text';
 import { decodeText } from '#lib/text/text-file';
+import { type Destination, secretNameOf } from '#model/alerts/records';
+import { type SecretsView, secretNamed } from '#model/secrets/named';
+import { readStored } from '#model/settings/read';
+import { type Labels, settings } from '#model/settings/table';
 import type { SecretSpec } from '#proto/gen/swarm';
-import { type Destination, secretNameOf } from '#proto/model/alerts/records';
-import { type SecretsView, secretNamed } from '#proto/model/secrets/named';
-import { readStored } from '#proto/model/settings/read';
-import { type Labels, settings } from '#proto/model/settings/table';
 
 export type HookFormat = NonNullable<ReturnType<typeof settings.alertFormat.type.parse>>;
 

@@ -6,6 +6,10 @@ import { nullLogger } from '#lib/log';
 import { ProblemKeeper } from '#manager/health/problems/keeper';
 import { stalledWrites, type WriteProgress } from '#manager/health/problems/stalled-writes';
 import { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
+import { alertMutes } from '#model/alerts/records';
+import { putTarget } from '#model/backups/targets';
+import { timestampOfMs } from '#model/base/time';
+import { openProblems } from '#model/problems/open';
 import {
   Annotations,
   BackupTarget,
@@ -19,10 +23,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { alertMutes } from '#proto/model/alerts/records';
-import { putTarget } from '#proto/model/backups/targets';
-import { openProblems } from '#proto/model/problems';
-import { timestampOfMs } from '#proto/model/time';
 import { Alerter } from './alerter.ts';
 import { FakeAlertNetwork } from './testing/fake-network.ts';
 

@@ -7,7 +7,6 @@ import { newId } from '#lib/ids';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { wakeOn } from '#manager/state/loop/leader-loop';
 import type { Change } from '#manager/state/store/types';
-import { AlertLedger, AlertMessage } from '#proto/gen/swarm';
 import {
   alertLedgers,
   alertMutes,
@@ -15,11 +14,12 @@ import {
   ledgerKey,
   secretNameOf,
   swarmLabels,
-} from '#proto/model/alerts/records';
-import { openProblems, problemRecords } from '#proto/model/problems';
-import { secretNamed } from '#proto/model/secrets/named';
-import { settings } from '#proto/model/settings/table';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
+} from '#model/alerts/records';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { openProblems, problemRecords } from '#model/problems/open';
+import { secretNamed } from '#model/secrets/named';
+import { settings } from '#model/settings/table';
+import { AlertLedger, AlertMessage } from '#proto/gen/swarm';
 import { attempt, type Failure, record } from './courier.ts';
 import { decide, type Memory } from './decide.ts';
 import { UnstoredAlerts, type UnstoredDeps } from './unstored.ts';

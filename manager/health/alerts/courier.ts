@@ -4,9 +4,9 @@ import type { AlertNetwork, HookAnswer } from '#lib/alerts/network';
 import { isShoalError } from '#lib/errors';
 import { withDeadline } from '#lib/http/web';
 import type { LeaderLoopDeps } from '#manager/state/loop/leader-loop';
+import { alertFailures, type Destination, swarmLabels } from '#model/alerts/records';
+import { timestampOfMs } from '#model/base/time';
 import type { AlertMessage } from '#proto/gen/swarm';
-import { alertFailures, type Destination, swarmLabels } from '#proto/model/alerts/records';
-import { timestampOfMs } from '#proto/model/time';
 import { addressOf } from './address.ts';
 import { mailOf, requestOf } from './formats.ts';
 

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { sortedProblems } from '#model/problems/open';
 import {
   AlertLedger,
   type AlertMessage,
@@ -8,8 +10,6 @@ import {
   Problem,
   ProblemSeverity,
 } from '#proto/gen/swarm';
-import { sortedProblems } from '#proto/model/problems';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { runs } from '#test/support/runs';
 import {
   announcedMax,

@@ -2,6 +2,9 @@
  * Decides what to tell the receiver. Pure. It compares the open problems with the ledger of what was
  * announced, so a new leader goes on where the last one stopped.
  */
+
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { isOfKind } from '#model/problems/open';
 import {
   type AlertLedger,
   AlertMessage,
@@ -9,8 +12,6 @@ import {
   type Problem,
   ProblemSeverity,
 } from '#proto/gen/swarm';
-import { isOfKind } from '#proto/model/problems';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { cut } from './text.ts';
 
 /** A begin waits this long for what follows from it, and for others that can share its message. */

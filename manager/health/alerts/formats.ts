@@ -3,9 +3,9 @@
  * in them may mention a person, become a link with another text, or add a header.
  */
 import type { HookRequest, Mail } from '#lib/alerts/network';
+import { msOfTimestamp, rfc3339 } from '#model/base/time';
+import { problemFields } from '#model/problems/open';
 import type { AlertMessage } from '#proto/gen/swarm';
-import { problemFields } from '#proto/model/problems';
-import { msOfTimestamp, rfc3339 } from '#proto/model/time';
 import type { Hook, HookFormat } from './address.ts';
 import { fitted, type Sender, type Wording, wordingOf } from './text.ts';
 

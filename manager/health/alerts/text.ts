@@ -3,9 +3,9 @@ import { counted } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import { objectWords, problemWords } from '#lib/text/problem-text';
 import { visible } from '#lib/text/visible';
+import { msOfTimestamp } from '#model/base/time';
+import { severityText } from '#model/problems/open';
 import type { AlertMessage, Problem } from '#proto/gen/swarm';
-import { severityText } from '#proto/model/problems';
-import { msOfTimestamp } from '#proto/model/time';
 
 /** Tells swarms apart that share a receiver. */
 export interface Sender {

@@ -4,8 +4,8 @@
  */
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
+import { alertMutes, secretNameOf, swarmLabels } from '#model/alerts/records';
 import { AlertLedger, type Problem } from '#proto/gen/swarm';
-import { alertMutes, secretNameOf, swarmLabels } from '#proto/model/alerts/records';
 import { attempt, type CourierDeps } from './courier.ts';
 import { decide, type Memory } from './decide.ts';
 

@@ -8,23 +8,23 @@ import type { Filter } from '#manager/tasks/scheduler/filters/filter';
 import { aliveFilter } from '#manager/tasks/scheduler/filters/ready';
 import { hostPortsOf, type NodeInfo } from '#manager/tasks/scheduler/node-info';
 import { type FilterName, filterMakers } from '#manager/tasks/scheduler/pipeline';
-import { Annotations, type Node, NodeSpec, Placement, type Task, TaskSpec } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
+import { stackLabel } from '#model/access/roles';
 import {
   actualValue,
   type Constraint,
   constraintMistake,
   parseConstraint,
   unmetConstraint,
-} from '#proto/model/constraint';
-import { whyPathsAreClosed } from '#proto/model/mesh/public-traffic';
-import { refusalOf } from '#proto/model/node/conditions';
-import { isRebooting } from '#proto/model/node/reboot';
-import { normalizeArchitecture } from '#proto/model/platform';
-import { hasPrimaryCheck } from '#proto/model/primary';
-import { runtimeOf } from '#proto/model/runtimes';
-import { isRunning, isWanted } from '#proto/model/task-state';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
+} from '#model/base/constraint';
+import { normalizeArchitecture } from '#model/base/platform';
+import { isRunning, isWanted } from '#model/base/task-state';
+import { whyPathsAreClosed } from '#model/network/public-traffic';
+import { refusalOf } from '#model/node/conditions';
+import { isRebooting } from '#model/node/reboot';
+import { hasPrimaryCheck } from '#model/probes/primary';
+import { runtimeOf } from '#model/service/runtimes';
+import { nodeBoundSources } from '#model/volumes/node-bound';
+import { Annotations, type Node, NodeSpec, Placement, type Task, TaskSpec } from '#proto/gen/swarm';
 import { type Hint, hint, nodeName, type Scope, updateHint } from './finding.ts';
 import type { Condition } from './refusals.ts';
 import { resourceConditions } from './resources.ts';

@@ -5,6 +5,9 @@ import { ShoalError } from '#lib/errors';
 import { statusOf } from '#manager/control/service/status';
 import { listRevisions } from '#manager/state/history/revisions';
 import { type ServiceChange, TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
+import { durationOfMs, timestampOfMs } from '#model/base/time';
+import { ownLevel } from '#model/levels/table';
+import { statusFor } from '#model/reasons/task';
 import {
   Annotations,
   Endpoint,
@@ -21,9 +24,6 @@ import {
   UpdateConfig,
   UpdateConfigFailureAction,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { statusFor } from '#proto/model/reasons/task';
-import { durationOfMs, timestampOfMs } from '#proto/model/time';
 import { explainService } from './explain.ts';
 import { hint } from './finding.ts';
 import type { AgentOf } from './ports.ts';

@@ -16,6 +16,10 @@ import {
 import { readyFilter } from '#manager/tasks/scheduler/filters/ready';
 import { isPending } from '#manager/tasks/scheduler/mirror';
 import { NodeInfo } from '#manager/tasks/scheduler/node-info';
+import { rfc3339, timestampOfMs } from '#model/base/time';
+import { isBetweenRuns, nextDueMs } from '#model/schedule/status';
+import { isGlobal } from '#model/service/defaults';
+import { isJob, isOfIteration } from '#model/service/iteration';
 import {
   type ListServiceStatusesResponseServiceStatus as Counts,
   type GetServiceExplanationResponse,
@@ -23,10 +27,6 @@ import {
   ServiceProblem,
   type Task,
 } from '#proto/gen/swarm';
-import { isJob, isOfIteration } from '#proto/model/revision/iteration';
-import { isBetweenRuns, nextDueMs } from '#proto/model/schedule/status';
-import { isGlobal } from '#proto/model/spec-defaults';
-import { rfc3339, timestampOfMs } from '#proto/model/time';
 import {
   type Diagnosis,
   hint,

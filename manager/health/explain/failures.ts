@@ -4,14 +4,14 @@ import { capitalize } from '#lib/text/human';
 import { humanMemory } from '#lib/text/memory';
 import type { Slot } from '#manager/tasks/orchestrator/slot';
 import { createdAtMs, endedByItself, reportedAtMs } from '#manager/tasks/orchestrator/task';
+import { deepEqual } from '#model/base/equal';
+import { observedState } from '#model/base/task-state';
+import { msOfDuration } from '#model/base/time';
+import { adviceFor, cleanExitAdvice, realRunMsMin } from '#model/reasons/advice';
+import type { ReasonCode } from '#model/reasons/sentences';
+import { reasonOf } from '#model/reasons/task';
+import { restartPolicyOf } from '#model/service/defaults';
 import { RestartPolicyRestartCondition, type Task, TaskState } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { adviceFor, cleanExitAdvice, realRunMsMin } from '#proto/model/reasons/advice';
-import type { ReasonCode } from '#proto/model/reasons/sentences';
-import { reasonOf } from '#proto/model/reasons/task';
-import { restartPolicyOf } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
-import { msOfDuration } from '#proto/model/time';
 import { type Diagnosis, type Hint, hint, type Scope, serviceName, updateHint } from './finding.ts';
 
 /** These say nothing about the program. */

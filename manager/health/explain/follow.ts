@@ -1,6 +1,7 @@
 /** Explains why a service does not follow the tag of its image. */
-import { followStatusOf } from '#proto/model/images/follow';
-import { rfc3339 } from '#proto/model/time';
+
+import { rfc3339 } from '#model/base/time';
+import { followStatusOf } from '#model/images/follow';
 import { type Diagnosis, hint, type Scope, serviceName, updateHint } from './finding.ts';
 
 export function explainFollowing(scope: Scope): Diagnosis | undefined {

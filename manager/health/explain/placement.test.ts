@@ -7,6 +7,8 @@ import { createTestStore } from '#manager/state/store/testing/test-store';
 import { Mirror } from '#manager/tasks/scheduler/mirror';
 import { Pipeline } from '#manager/tasks/scheduler/pipeline';
 import { makeNode, makeTask } from '#manager/tasks/scheduler/testing/objects';
+import { ownLevel } from '#model/levels/table';
+import { statusFor } from '#model/reasons/task';
 import {
   Annotations,
   Cluster,
@@ -28,8 +30,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { statusFor } from '#proto/model/reasons/task';
 import { type Diagnosis, listedMax } from './finding.ts';
 import { explainPending } from './placement.ts';
 

@@ -7,11 +7,11 @@ import { hostPortsOf, NodeInfo, reservationsOf } from '#manager/tasks/scheduler/
 import { revisionOf } from '#manager/tasks/scheduler/plan';
 import { SwarmFacts } from '#manager/tasks/scheduler/swarm-facts';
 import { awaitedVolume } from '#manager/tasks/scheduler/volumes/volume-plan';
+import { allowedIn, neededBy, policyObjection } from '#model/host-access/policy';
+import { occupies } from '#model/node/occupancy';
+import { isBlockedByOldTask } from '#model/reasons/task';
+import { openRelease } from '#model/release/release';
 import { type Node, Task } from '#proto/gen/swarm';
-import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
-import { occupies } from '#proto/model/node/occupancy';
-import { isBlockedByOldTask } from '#proto/model/reasons/task';
-import { openRelease } from '#proto/model/release/release';
 import { conditionsOf, stopFirstHint } from './conditions.ts';
 import { type Diagnosis, hint, type Scope, sliceSize } from './finding.ts';
 import { judgeNodes, type Verdict } from './refusals.ts';

@@ -1,14 +1,14 @@
 /** Finds published TCP ports on whose target a running task does not listen. */
 import { isShoalError, messageOf } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
+import { isServing } from '#manager/model/release-transitions';
+import { msOfTimestamp } from '#model/base/time';
+import { runsShoald } from '#model/levels/nodes';
+import { hasHealthCheck } from '#model/probes/http-check';
+import { isJob } from '#model/service/iteration';
+import { makesSameContainer } from '#model/updates/container-identity';
 import type { AgentService, CheckTaskPortsResponse } from '#proto/gen/shoal';
 import { NodeStatusState, type PortConfig, PortConfigProtocol, type Task } from '#proto/gen/swarm';
-import { hasHealthCheck } from '#proto/model/http-check';
-import { runsShoald } from '#proto/model/levels/nodes';
-import { isServing } from '#proto/model/release/transitions';
-import { makesSameContainer } from '#proto/model/revision/container-identity';
-import { isJob } from '#proto/model/revision/iteration';
-import { msOfTimestamp } from '#proto/model/time';
 import { type Diagnosis, hint, type Scope } from './finding.ts';
 import type { Explained } from './placement.ts';
 

@@ -1,15 +1,15 @@
 /** Explains what a release waits for. */
 import { must } from '#lib/assert';
+import { currentStep } from '#manager/model/release-transitions';
 import type { Slot } from '#manager/tasks/orchestrator/slot';
+import { msOfTimestamp } from '#model/base/time';
+import { isCanary, isSideBySide, releasePolicyOf } from '#model/release/release';
 import {
   ReleaseStatusState,
   ReleaseVerdictResult,
   type Service,
   type Task,
 } from '#proto/gen/swarm';
-import { isCanary, isSideBySide, releasePolicyOf } from '#proto/model/release/release';
-import { currentStep } from '#proto/model/release/transitions';
-import { msOfTimestamp } from '#proto/model/time';
 import { type Diagnosis, hint, type Scope, serviceName, updateHint } from './finding.ts';
 
 /** For a release whose canary runs beside the stable tasks. */

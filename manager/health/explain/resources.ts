@@ -2,9 +2,9 @@
 import { humanMemory } from '#lib/text/memory';
 import { resourceFilter } from '#manager/tasks/scheduler/filters/resource';
 import { genericAmounts, type NodeInfo, reservationsOf } from '#manager/tasks/scheduler/node-info';
+import { memoryBytesMin } from '#model/base/limits';
+import { isRunning } from '#model/base/task-state';
 import { ResourceRequirements, Resources, type Task, TaskSpec } from '#proto/gen/swarm';
-import { memoryBytesMin } from '#proto/model/limits';
-import { isRunning } from '#proto/model/task-state';
 import { type Hint, hint, nodeName, type Scope, updateHint } from './finding.ts';
 import type { Condition } from './refusals.ts';
 

@@ -5,12 +5,12 @@ import { shouldRestart } from '#manager/tasks/orchestrator/restart/policy';
 import type { Slot } from '#manager/tasks/orchestrator/slot';
 import { createdAtMs, hasEnded, isActive, reportedAtMs } from '#manager/tasks/orchestrator/task';
 import { isUnderWay } from '#manager/tasks/orchestrator/update/status';
+import { observedState } from '#model/base/task-state';
+import { isLost } from '#model/node/basics';
+import { isUnready } from '#model/probes/ready';
+import { isDependency, reasonOf } from '#model/reasons/task';
+import { isJob } from '#model/service/iteration';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
-import { isLost } from '#proto/model/node/basics';
-import { isUnready } from '#proto/model/ready';
-import { isDependency, reasonOf } from '#proto/model/reasons/task';
-import { isJob } from '#proto/model/revision/iteration';
-import { observedState } from '#proto/model/task-state';
 import { explainEnd, explainFailure, failedAttempts, isFinishedRun, lifeMsOf } from './failures.ts';
 import { type Diagnosis, hint, type Scope, serviceName } from './finding.ts';
 

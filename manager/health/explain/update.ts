@@ -3,9 +3,9 @@
 import { listRevisions } from '#manager/state/history/revisions';
 import { judgedRevisions } from '#manager/tasks/orchestrator/update/outcome';
 import { isPaused, isUnderWay } from '#manager/tasks/orchestrator/update/status';
+import { isSideBySide } from '#model/release/release';
+import { lastWorkingRevision, rollbackSpecOf } from '#model/updates/outcome';
 import { UpdateStatusUpdateState } from '#proto/gen/swarm';
-import { isSideBySide } from '#proto/model/release/release';
-import { lastWorkingRevision, rollbackSpecOf } from '#proto/model/revision/outcome';
 import { type Diagnosis, type Hint, hint, type Scope, serviceName } from './finding.ts';
 import { explainRelease } from './release.ts';
 

@@ -2,13 +2,13 @@
 import { readHomes } from '#manager/state/places/homes';
 import { recoveryOf } from '#manager/tasks/scheduler/volumes/recovery';
 import { type AwaitedVolume, isFolder } from '#manager/tasks/scheduler/volumes/volume-plan';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
+import { normalSource } from '#model/volumes/normal-path';
+import { reportedVolume } from '#model/volumes/report';
+import { nodeOutages, trackedOn } from '#model/volumes/tracked';
 import { type Node, NodeRole, type Task, type VolumePlace } from '#proto/gen/swarm';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
-import { normalSource } from '#proto/model/volumes/normal-path';
-import { reportedVolume } from '#proto/model/volumes/report';
-import { nodeOutages, trackedOn } from '#proto/model/volumes/tracked';
 import { type Diagnosis, type Hint, hint, nodeName, type Scope, updateHint } from './finding.ts';
 import type { Verdict } from './refusals.ts';
 

@@ -1,12 +1,13 @@
 /** Passes the verdicts on services on to the services that need them. Pure. */
+
+import { stackOf } from '#model/access/roles';
+import { isWanted } from '#model/base/task-state';
+import { loginRouteOf } from '#model/edge/login-route';
+import { isRoutedService } from '#model/edge/routes';
+import { isScheduled } from '#model/schedule/status';
+import { dependenciesOf } from '#model/service/depends-on';
+import { isJob } from '#model/service/iteration';
 import { LossEffectOutcome, type Service } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { dependenciesOf } from '#proto/model/depends-on';
-import { loginRouteOf } from '#proto/model/edge/login-route';
-import { isRoutedService } from '#proto/model/edge/routes';
-import { isJob } from '#proto/model/revision/iteration';
-import { isScheduled } from '#proto/model/schedule/status';
-import { isWanted } from '#proto/model/task-state';
 import { isWorse, type Loss, unknown, type Verdict } from './loss.ts';
 import type { ServiceVerdict } from './services.ts';
 

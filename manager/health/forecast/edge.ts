@@ -3,13 +3,13 @@
 import { isShoalError } from '#lib/errors';
 import { listed } from '#manager/traffic/edge/publication';
 import { servingNodes } from '#manager/traffic/edge/readiness';
+import { hasProxy } from '#model/edge/edge-settings';
+import { type Floating, floatingOf } from '#model/edge/floating';
+import { isRoutedService } from '#model/edge/routes';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { unfitnessOf } from '#model/node/fitness';
+import { asUnattended } from '#model/service/one-off';
 import { LossEffect, LossEffectOutcome, type Node, type Service } from '#proto/gen/swarm';
-import { hasProxy } from '#proto/model/edge/edge-settings';
-import { type Floating, floatingOf } from '#proto/model/edge/floating';
-import { isRoutedService } from '#proto/model/edge/routes';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { unfitnessOf } from '#proto/model/node/fitness';
-import { asUnattended } from '#proto/model/one-off';
 import { keepsQuorum, type Loss, unknown, type Verdict, worstOf } from './loss.ts';
 import { Rehearsal } from './rehearsal.ts';
 

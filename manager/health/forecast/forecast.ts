@@ -1,12 +1,12 @@
 /** Says what would happen if a node lost its power now. Pure. */
 import { printable } from '#lib/text/printable';
 import { reservesResources } from '#manager/tasks/orchestrator/depends-on/wait';
+import { stackOf } from '#model/access/roles';
+import { isWanted } from '#model/base/task-state';
+import { hostnameOf } from '#model/node/basics';
+import { isScheduled } from '#model/schedule/status';
+import { writtenPathsIn } from '#model/volumes/anonymous';
 import { type Forecast, LossEffect, LossEffectOutcome, type Service } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { hostnameOf } from '#proto/model/node/basics';
-import { isScheduled } from '#proto/model/schedule/status';
-import { isWanted } from '#proto/model/task-state';
-import { writtenPathsIn } from '#proto/model/volumes/anonymous';
 import { followDependencies, followLogins, type Verdicts } from './dependents.ts';
 import { edgeEffects } from './edge.ts';
 import { keepsQuorum, type Loss, rankOf, votersLeft } from './loss.ts';

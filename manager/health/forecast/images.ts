@@ -7,15 +7,15 @@ import type { ReadTx } from '#manager/state/store/types';
 import { findDeadlineMs, questionsMax } from '#manager/tasks/images/limits';
 import { answersAboutImages, isInRegistry } from '#manager/tasks/images/spare-plan';
 import { listed } from '#manager/traffic/edge/publication';
+import { isRunning, isWanted } from '#model/base/task-state';
+import { floatingPolicyOf } from '#model/edge/floating';
+import { fullImageName, pinnedNameOf, tagsNamed } from '#model/images/remembered-tags';
+import { imagesOf } from '#model/images/signatures';
+import { tagTrustOf } from '#model/images/tag-trust';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { isScheduled } from '#model/schedule/status';
 import type { AgentService } from '#proto/gen/shoal';
 import { LossEffectOutcome, type Node, type Service } from '#proto/gen/swarm';
-import { floatingPolicyOf } from '#proto/model/edge/floating';
-import { fullImageName, pinnedNameOf, tagsNamed } from '#proto/model/images/remembered-tags';
-import { imagesOf } from '#proto/model/images/signatures';
-import { tagTrustOf } from '#proto/model/images/tag-trust';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { isScheduled } from '#proto/model/schedule/status';
-import { isRunning, isWanted } from '#proto/model/task-state';
 import { unknown, type Verdict, worstOf } from './loss.ts';
 
 /** After this time, no further node is asked, and the remaining images are unknown. */

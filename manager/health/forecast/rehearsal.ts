@@ -19,12 +19,12 @@ import { ServicePlanner } from '#manager/tasks/orchestrator/service-planner';
 import { StoredTimes } from '#manager/tasks/orchestrator/stored-times';
 import { isPending, Mirror } from '#manager/tasks/scheduler/mirror';
 import { decide } from '#manager/tasks/scheduler/scheduler';
+import { refusalOf } from '#model/base/validate';
+import { statusFor } from '#model/reasons/task';
+import { withRun } from '#model/schedule/status';
+import { serviceModeOf } from '#model/service/defaults';
+import { recoveryPolicyOf } from '#model/volumes/away';
 import { type Service, type Task, TaskState, TaskStatus } from '#proto/gen/swarm';
-import { statusFor } from '#proto/model/reasons/task';
-import { withRun } from '#proto/model/schedule/status';
-import { serviceModeOf } from '#proto/model/spec-defaults';
-import { refusalOf } from '#proto/model/validate/common';
-import { recoveryPolicyOf } from '#proto/model/volumes/away';
 
 export interface Recovery {
   readonly afterMs: number;

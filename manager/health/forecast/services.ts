@@ -4,6 +4,17 @@ import { limitText } from '#manager/data/volumes/wording';
 import type { ReadTx } from '#manager/state/store/types';
 import { awaitedVolume, isFolder } from '#manager/tasks/scheduler/volumes/volume-plan';
 import { listed } from '#manager/traffic/edge/publication';
+import { isRunning, isWanted } from '#model/base/task-state';
+import { msOfTimestamp } from '#model/base/time';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { hasPrimaryCheck, primaryIdOf } from '#model/probes/primary';
+import { isUnready } from '#model/probes/ready';
+import { isOfKind, openProblems } from '#model/problems/open';
+import { isStandby } from '#model/release/release';
+import { serviceModeOf } from '#model/service/defaults';
+import { settings } from '#model/settings/table';
+import { isOnNode } from '#model/volumes/drain';
+import { mountedNames } from '#model/volumes/users';
 import {
   LossEffectOutcome,
   type Problem,
@@ -13,17 +24,6 @@ import {
   type Task,
   type VolumeBackupStatus,
 } from '#proto/gen/swarm';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { hasPrimaryCheck, primaryIdOf } from '#proto/model/primary';
-import { isOfKind, openProblems } from '#proto/model/problems';
-import { isUnready } from '#proto/model/ready';
-import { isStandby } from '#proto/model/release/release';
-import { settings } from '#proto/model/settings/table';
-import { serviceModeOf } from '#proto/model/spec-defaults';
-import { isRunning, isWanted } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
-import { isOnNode } from '#proto/model/volumes/drain';
-import { mountedNames } from '#proto/model/volumes/users';
 import { keepsQuorum, type Loss, unknown, type Verdict, worstOf } from './loss.ts';
 import type { Recovery } from './rehearsal.ts';
 

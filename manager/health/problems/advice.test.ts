@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { must } from '#lib/assert';
 import type { DataCluster } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
 import { story } from '#manager/tasks/scheduler/volumes/testing/stories';
+import { stackLabel } from '#model/access/roles';
 import { type ContainerSpec, MountVolumeOptions } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
 import { adviceOf } from './advice.ts';
 
 function edit(

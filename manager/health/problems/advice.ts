@@ -7,6 +7,27 @@ import { type Hint, hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
 import { hasUnknownResult } from '#manager/tasks/orchestrator/depends-on/conditions';
 import { listed } from '#manager/traffic/edge/publication';
+import { gapOf } from '#model/access/pipeline-gaps';
+import { rulesOf } from '#model/access/trust';
+import { secretNameOf, swarmLabels } from '#model/alerts/records';
+import { unmetConstraint } from '#model/base/constraint';
+import { splitRemedy } from '#model/checks/split-volumes';
+import { isLeavingEdge } from '#model/edge/edge-settings';
+import { floatingPolicyOf } from '#model/edge/floating';
+import { bypassedPortsOf } from '#model/edge/named-routes';
+import { coveredImagesOf, isAdmitted, rulesIn } from '#model/images/signatures';
+import { nodeClashes, otherClaims } from '#model/network/claims';
+import { clashKind } from '#model/network/clashes';
+import { hostnameOf } from '#model/node/basics';
+import { hasPrimaryCheck } from '#model/probes/primary';
+import type { AdviceKind } from '#model/problems/kinds';
+import { isGlobal } from '#model/service/defaults';
+import { isJob } from '#model/service/iteration';
+import { lostExitCode } from '#model/service/runtimes';
+import { settings } from '#model/settings/table';
+import { overlappingKinds } from '#model/updates/order';
+import { isDrained } from '#model/volumes/drain';
+import { dataText, localDataOf, staysTogether } from '#model/volumes/local-data';
 import {
   type Node,
   type Problem,
@@ -15,27 +36,6 @@ import {
   VolumeBackupStatusState as State,
   type VolumeBackupStatus,
 } from '#proto/gen/swarm';
-import { gapOf } from '#proto/model/access/pipeline-gaps';
-import { rulesOf } from '#proto/model/access/trust';
-import { secretNameOf, swarmLabels } from '#proto/model/alerts/records';
-import { unmetConstraint } from '#proto/model/constraint';
-import { isLeavingEdge } from '#proto/model/edge/edge-settings';
-import { floatingPolicyOf } from '#proto/model/edge/floating';
-import { bypassedPortsOf } from '#proto/model/edge/named-routes';
-import { overlappingKinds } from '#proto/model/edge/update-order';
-import { coveredImagesOf, isAdmitted, rulesIn } from '#proto/model/images/signatures';
-import { hostnameOf } from '#proto/model/node/basics';
-import { nodeClashes, otherClaims } from '#proto/model/node/claims';
-import { clashKind } from '#proto/model/node/clashes';
-import { hasPrimaryCheck } from '#proto/model/primary';
-import type { AdviceKind } from '#proto/model/problem-kinds';
-import { isJob } from '#proto/model/revision/iteration';
-import { lostExitCode } from '#proto/model/runtimes';
-import { settings } from '#proto/model/settings/table';
-import { isGlobal } from '#proto/model/spec-defaults';
-import { isDrained } from '#proto/model/volumes/drain';
-import { dataText, localDataOf, staysTogether } from '#proto/model/volumes/local-data';
-import { splitRemedy } from '#proto/model/volumes/split';
 import { hostPortGaps } from './host-ports.ts';
 import { isAway, isRetired, type Voter } from './nodes.ts';
 import { ofNode, ofService, type ProblemObject, problemOf, theSwarm } from './symptom.ts';

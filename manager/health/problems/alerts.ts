@@ -2,8 +2,8 @@
 import { receiverProblemId } from '#manager/health/alerts/decide';
 import { hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
+import { alertFailures, destinations } from '#model/alerts/records';
 import { ProblemSeverity } from '#proto/gen/swarm';
-import { alertFailures, destinations } from '#proto/model/alerts/records';
 import { minuteMs, type Symptom, symptom, theSwarm } from './symptom.ts';
 
 /** The patience covers several attempts. */

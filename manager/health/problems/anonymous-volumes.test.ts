@@ -4,6 +4,12 @@ import { must } from '#lib/assert';
 import { omissionsOf } from '#manager/data/backups/omissions';
 import { forecastOf } from '#manager/health/forecast/forecast';
 import type { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
+import { backupTargets } from '#model/backups/targets';
+import { timestampOfMs } from '#model/base/time';
+import { ownLevel } from '#model/levels/table';
+import { openProblems } from '#model/problems/open';
+import { acceptedDiscards, termsOf } from '#model/updates/discard-consent';
+import { discardedKeptMs } from '#model/volumes/anonymous';
 import {
   AcceptedDiscard,
   BackupOmissionKind,
@@ -20,12 +26,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { backupTargets } from '#proto/model/backups/targets';
-import { ownLevel } from '#proto/model/levels/table';
-import { openProblems } from '#proto/model/problems';
-import { timestampOfMs } from '#proto/model/time';
-import { discardedKeptMs } from '#proto/model/volumes/anonymous';
-import { acceptedDiscards, termsOf } from '#proto/model/volumes/discard-consent';
 import { changeNode, pass, started } from './testing/watch.ts';
 
 const path = '/srv/data';

@@ -4,6 +4,21 @@ import { timeText } from '#manager/data/backups/snapshots';
 import { hint, type Scope } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
 import { fateOf, isReplaced } from '#manager/traffic/network-tables/lost-tasks';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { msOfTimestamp } from '#model/base/time';
+import { supports } from '#model/levels/nodes';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { isOneOff } from '#model/service/one-off';
+import { isAccepted } from '#model/updates/discard-consent';
+import { asSet } from '#model/updates/lists';
+import {
+  coveringMount,
+  discardedKeptMs,
+  filesMatter,
+  mountAt,
+  writtenPathsIn,
+} from '#model/volumes/anonymous';
+import { dataText } from '#model/volumes/local-data';
 import {
   DiscardedVolume,
   type Node,
@@ -11,21 +26,6 @@ import {
   type Service,
   type Task,
 } from '#proto/gen/swarm';
-import { supports } from '#proto/model/levels/nodes';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { isOneOff } from '#proto/model/one-off';
-import { asSet } from '#proto/model/revision/lists';
-import { isTerminal, observedState } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
-import {
-  coveringMount,
-  discardedKeptMs,
-  filesMatter,
-  mountAt,
-  writtenPathsIn,
-} from '#proto/model/volumes/anonymous';
-import { isAccepted } from '#proto/model/volumes/discard-consent';
-import { dataText } from '#proto/model/volumes/local-data';
 import { ofService, type Symptom, symptom } from './symptom.ts';
 
 const { WARNING } = ProblemSeverity;

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { digestsOf } from '#manager/data/backups/state';
 import { BackupSite, hourMs, minuteMs } from '#manager/data/backups/testing/site';
-import { noteDamage } from '#proto/model/backups/damage';
-import { problemRecords } from '#proto/model/problems';
+import { noteDamage } from '#model/backups/damage';
+import { problemRecords } from '#model/problems/open';
 import { judgeBackups } from './backups.ts';
 
 function withDatabase(title: string, body: (site: BackupSite) => Promise<void>): void {

@@ -4,6 +4,8 @@ import { judgeCoverage } from '#manager/data/backups/coverage';
 import { backupStatus } from '#manager/data/backups/status';
 import { hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { targetName } from '#model/backups/targets';
 import {
   type BackupTargetStatus,
   NodeStatusState,
@@ -11,8 +13,6 @@ import {
   TrackedVolume,
   type VolumeBackupStatus,
 } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { targetName } from '#proto/model/backups/targets';
 import { judgeDiscardedFiles } from './anonymous-volumes.ts';
 import { judgeLostWrites } from './lost-writes.ts';
 import { ids, type ProblemObject, type Symptom, symptom } from './symptom.ts';

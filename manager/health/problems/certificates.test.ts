@@ -4,8 +4,8 @@ import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createClusterRoot } from '#manager/nodes/ca/cluster-security';
 import { createTestStore } from '#manager/state/store/testing/test-store';
+import { userAuthorities } from '#model/access/users';
 import { Cluster, RootCA } from '#proto/gen/swarm';
-import { userAuthorities } from '#proto/model/access/users';
 import { judgeRoots } from './certificates.ts';
 
 const dayMs = 86_400_000;

@@ -3,10 +3,10 @@ import { unlessInvalid } from '#lib/errors';
 import { certificateInfo, type Validity } from '#lib/tls/certificate';
 import { type Hint, hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
+import { userAuthorities } from '#model/access/users';
+import { rfc3339, timestampOfMs } from '#model/base/time';
+import { hostCertificates, routeAuthorities } from '#model/edge/certificates';
 import { HostCertificateIssuer, type Node, ProblemSeverity } from '#proto/gen/swarm';
-import { userAuthorities } from '#proto/model/access/users';
-import { hostCertificates, routeAuthorities } from '#proto/model/edge/certificates';
-import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { ids, ofNode, type Symptom, symptom, theSwarm } from './symptom.ts';
 
 const { WARNING } = ProblemSeverity;

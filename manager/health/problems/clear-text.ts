@@ -3,11 +3,11 @@ import { isPublicAddress } from '#lib/ip/public-address';
 import { hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
 import { listed } from '#manager/traffic/edge/publication';
+import { lacks } from '#model/levels/nodes';
+import { releaseOf, versionBefore } from '#model/levels/table';
+import { publicPathEnds, publicTrafficOf, tunnelAddressOf } from '#model/network/public-traffic';
+import { hostnameOf } from '#model/node/basics';
 import { type Node, ProblemSeverity } from '#proto/gen/swarm';
-import { lacks } from '#proto/model/levels/nodes';
-import { releaseOf, versionBefore } from '#proto/model/levels/table';
-import { publicPathEnds, publicTrafficOf, tunnelAddressOf } from '#proto/model/mesh/public-traffic';
-import { hostnameOf } from '#proto/model/node/basics';
 import { ofNode, type Symptom, symptom, theSwarm } from './symptom.ts';
 
 const common = { kind: 'clear-text', severity: ProblemSeverity.WARNING, patienceMs: 0 } as const;

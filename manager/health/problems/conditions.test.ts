@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { registerNode } from '#manager/nodes/dispatcher/node-writes';
 import type { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
+import { findingOf, nodeCondition, peerReturnMs, unchecked } from '#model/node/conditions';
+import { silentTunnel } from '#model/reasons/lacks';
 import { NodeDescription, NodeStatusState } from '#proto/gen/swarm';
-import { findingOf, nodeCondition, peerReturnMs, unchecked } from '#proto/model/node/conditions';
-import { silentTunnel } from '#proto/model/reasons/lacks';
 import { pass, started } from './testing/watch.ts';
 
 const silence = silentTunnel({ nodeId: 'n1', hostname: 'n1', address: '192.0.2.1' }, 4789);

@@ -1,7 +1,7 @@
 /** Judges the conditions that nodes report about themselves. Pure. */
 import { hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
-import { type Node, NodeStatusState, ProblemSeverity } from '#proto/gen/swarm';
+import { usedFeatures } from '#model/network/features';
 import {
   type Condition,
   type ConditionType,
@@ -11,8 +11,8 @@ import {
   type FindingCode,
   isOfPath,
   peersIn,
-} from '#proto/model/node/conditions';
-import { usedFeatures } from '#proto/model/node/features';
+} from '#model/node/conditions';
+import { type Node, NodeStatusState, ProblemSeverity } from '#proto/gen/swarm';
 import { ofNode, type Symptom, symptom, undecided } from './symptom.ts';
 
 const { WARNING, CRITICAL } = ProblemSeverity;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
+import { openProblems } from '#model/problems/open';
 import { Annotations, NodeSpec, NodeSpecAvailability, Placement } from '#proto/gen/swarm';
-import { openProblems } from '#proto/model/problems';
 import { changeNode, pass, started } from './testing/watch.ts';
 
 const { ACTIVE, DRAIN } = NodeSpecAvailability;

@@ -4,9 +4,9 @@ import { leavingVolumes } from '#manager/data/volumes/drain/plan';
 import { tasksInDrain } from '#manager/data/volumes/drain/tasks';
 import { hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
+import { isDrained } from '#model/volumes/drain';
+import { isOpen } from '#model/volumes/operations';
 import { type Node, NodeStatusState, ProblemSeverity } from '#proto/gen/swarm';
-import { isDrained } from '#proto/model/volumes/drain';
-import { isOpen } from '#proto/model/volumes/operations';
 import { ids, minuteMs, ofNode, type Symptom, symptom, undecided } from './symptom.ts';
 
 /** The first thing that holds the drain up; undefined if it advances or is over. */

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { timestampOfMs } from '#model/base/time';
 import {
   AcmeProgress,
   type HostCertificate,
   HostCertificateIssuer,
   NodeDescription,
 } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
 import { started } from './testing/site.ts';
 
 test('route problems: certificates → listed if they fail or end soon, not while an order waits', async (t) => {

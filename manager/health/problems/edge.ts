@@ -8,6 +8,9 @@ import {
   edgeNodesOf,
   unservedText,
 } from '#manager/traffic/edge/route-status';
+import { msOfTimestamp, rfc3339 } from '#model/base/time';
+import { dashboardIn } from '#model/dashboard/site';
+import { certificateOf, certificateProblemOf } from '#model/edge/certificates';
 import {
   type EdgeNodeStatus,
   HostCertificateIssuer,
@@ -15,9 +18,6 @@ import {
   ProblemSeverity,
   type Service,
 } from '#proto/gen/swarm';
-import { dashboardIn } from '#proto/model/dashboard/site';
-import { certificateOf, certificateProblemOf } from '#proto/model/edge/certificates';
-import { msOfTimestamp, rfc3339 } from '#proto/model/time';
 import { diskFaultOf } from './conditions.ts';
 import {
   minuteMs,

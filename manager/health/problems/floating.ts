@@ -1,7 +1,7 @@
 /** Judges the floating addresses. What follows from a lost node has that as its root. Pure. */
 import { hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
-import { type Node, NodeStatusState, ProblemSeverity } from '#proto/gen/swarm';
+import { heartbeatSettingMs } from '#model/cluster/heartbeat';
 import {
   addressMoveKey,
   addressMoves,
@@ -9,10 +9,10 @@ import {
   type Floating,
   floatingOf,
   floatingReportOf,
-} from '#proto/model/edge/floating';
-import { heartbeatSettingMs } from '#proto/model/heartbeat';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { faultsOf } from '#proto/model/node/fitness';
+} from '#model/edge/floating';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { faultsOf } from '#model/node/fitness';
+import { type Node, NodeStatusState, ProblemSeverity } from '#proto/gen/swarm';
 import { diskFaultOf } from './conditions.ts';
 import {
   ids,

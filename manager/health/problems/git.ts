@@ -1,15 +1,15 @@
 /** Judges the stacks that follow a repository. Pure. */
 import { hint } from '#manager/health/explain/finding';
 import { ownerOf } from '#manager/sources/git/access';
+import { isOpen } from '#manager/state/history/git-status';
 import type { ReadTx } from '#manager/state/store/types';
+import { followedStacks } from '#model/git/followed';
 import {
   type FollowedStack,
   GitStatus,
   ProblemSeverity,
   GitStatusState as State,
 } from '#proto/gen/swarm';
-import { followedStacks } from '#proto/model/git/followed';
-import { isOpen } from '#proto/model/git/status';
 import { ids, minuteMs, type ProblemObject, type Symptom, symptom, undecided } from './symptom.ts';
 
 const severity = ProblemSeverity.WARNING;

@@ -1,9 +1,9 @@
 /** Finds ports with `mode: host` that a move of the floating address would close. Pure. */
 import type { ReadTx } from '#manager/state/store/types';
 import { isActive } from '#manager/tasks/orchestrator/task';
+import { floatingOf } from '#model/edge/floating';
+import { isJob } from '#model/service/iteration';
 import { type Node, PortConfigPublishMode, type Service } from '#proto/gen/swarm';
-import { floatingOf } from '#proto/model/edge/floating';
-import { isJob } from '#proto/model/revision/iteration';
 
 export interface HostPortGap {
   readonly service: Service;

@@ -4,6 +4,10 @@ import { must } from '#lib/assert';
 import { backUp, started as withVolumes } from '#manager/data/volumes/testing/checks';
 import { setRestarting } from '#manager/nodes/dispatcher/node-writes';
 import { DataCluster } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
+import { durationOfMs } from '#model/base/time';
+import { withRebootMark } from '#model/node/reboot';
+import { openProblems } from '#model/problems/open';
+import { sentenceOf } from '#model/reasons/sentences';
 import {
   Annotations,
   Cluster,
@@ -18,10 +22,6 @@ import {
   UpdateConfig,
   UpdateConfigFailureAction,
 } from '#proto/gen/swarm';
-import { withRebootMark } from '#proto/model/node/reboot';
-import { openProblems } from '#proto/model/problems';
-import { sentenceOf } from '#proto/model/reasons/sentences';
-import { durationOfMs } from '#proto/model/time';
 import { adviceOf } from './advice.ts';
 import { longWorkMs } from './services.ts';
 import { crash, pass, started, type Watched, watch } from './testing/watch.ts';

@@ -1,8 +1,8 @@
 /** Remembers when nodes were lost without notice, and tells which ones are unsteady. */
 import type { Change } from '#manager/state/store/types';
+import { isDown } from '#model/node/basics';
+import { isRebooting } from '#model/node/reboot';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
-import { isDown } from '#proto/model/node/basics';
-import { isRebooting } from '#proto/model/node/reboot';
 import { calmMsAfter, returnsMin, returnsWithinMs } from './symptom.ts';
 
 /** Times are on the monotonic clock. */

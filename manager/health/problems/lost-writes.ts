@@ -2,11 +2,11 @@
 import { timeText } from '#manager/data/backups/snapshots';
 import { hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
+import { msOfTimestamp } from '#model/base/time';
+import { hostnameOf } from '#model/node/basics';
+import { reportedRemoval, reportedVolume } from '#model/volumes/report';
+import { trackedVolumes } from '#model/volumes/tracked';
 import { type FormerCopy, type Node, ProblemSeverity, type TrackedVolume } from '#proto/gen/swarm';
-import { hostnameOf } from '#proto/model/node/basics';
-import { msOfTimestamp } from '#proto/model/time';
-import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { ofService, type Symptom, symptom } from './symptom.ts';
 
 /** A node forgets old removals, so a complete report without the copy counts, too. */

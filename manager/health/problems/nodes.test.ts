@@ -11,6 +11,10 @@ import {
 } from '#manager/nodes/dispatcher/node-writes';
 import { putOrigin } from '#manager/sources/takeover/origins';
 import type { Store } from '#manager/state/store/types';
+import { ownLevel } from '#model/levels/table';
+import { describeLacks } from '#model/node/conditions';
+import { openProblems } from '#model/problems/open';
+import { type Lack, silentTunnel, silentWireguard } from '#model/reasons/lacks';
 import {
   Certificate,
   Cluster,
@@ -23,10 +27,6 @@ import {
   NodeStatusState,
   Placement,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { describeLacks } from '#proto/model/node/conditions';
-import { openProblems } from '#proto/model/problems';
-import { type Lack, silentTunnel, silentWireguard } from '#proto/model/reasons/lacks';
 import { changeNode, pass, started } from './testing/watch.ts';
 
 const dayMs = 86_400_000;

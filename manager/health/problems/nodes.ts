@@ -1,22 +1,22 @@
 /** Judges the nodes and the majority of managers. Pure. */
 
 import { type Hint, hint } from '#manager/health/explain/finding';
+import { tooOldCause, tooOldRemedy } from '#manager/model/too-old';
 import { nodeCertificateExpiryMs } from '#manager/nodes/ca/cluster-signer';
 import { isRefused, restartMsOf } from '#manager/nodes/dispatcher/node-writes';
+import { isFormerEntry } from '#manager/nodes/membership/former-entry';
 import { originOf } from '#manager/sources/takeover/origins';
 import type { ReadTx } from '#manager/state/store/types';
 import { listed } from '#manager/traffic/edge/publication';
+import { obstacleFor } from '#model/checks/levels/obstacles';
+import { lacks, runsShoald } from '#model/levels/nodes';
+import { gatewayClaims, nodeClashes } from '#model/network/claims';
+import { clashKind } from '#model/network/clashes';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { isDrainedForReboot, isRebooting } from '#model/node/reboot';
+import { problemRecords } from '#model/problems/open';
+import { isDrained } from '#model/volumes/drain';
 import { type Node, NodeRole, NodeStatusState, ProblemSeverity } from '#proto/gen/swarm';
-import { lacks, runsShoald } from '#proto/model/levels/nodes';
-import { obstacleFor } from '#proto/model/levels/obstacles';
-import { tooOldCause, tooOldRemedy } from '#proto/model/levels/too-old';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { gatewayClaims, nodeClashes } from '#proto/model/node/claims';
-import { clashKind } from '#proto/model/node/clashes';
-import { isFormerEntry } from '#proto/model/node/former-entry';
-import { isDrainedForReboot, isRebooting } from '#proto/model/node/reboot';
-import { problemRecords } from '#proto/model/problems';
-import { isDrained } from '#proto/model/volumes/drain';
 import { judgeCertificate } from './certificates.ts';
 import { judgeClearText } from './clear-text.ts';
 import { diskFaultOf, judgeConditions } from './conditions.ts';

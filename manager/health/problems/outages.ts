@@ -1,15 +1,15 @@
 /** Tells how long a service without a ready task may stay unlisted. Pure. */
 
 import type { Scope } from '#manager/health/explain/finding';
+import type { Timeline } from '#manager/model/timeline';
 import { compareAge } from '#manager/tasks/orchestrator/slot';
 import { hasEnded, isActive } from '#manager/tasks/orchestrator/task';
 import { isReady } from '#manager/traffic/edge/readiness';
+import { observedState } from '#model/base/task-state';
+import { msOfTimestamp } from '#model/base/time';
+import { restartPolicyOf } from '#model/service/defaults';
+import { isJob } from '#model/service/iteration';
 import { RestartPolicyRestartCondition, type Task, TaskState } from '#proto/gen/swarm';
-import type { Timeline } from '#proto/model/clocks/timeline';
-import { isJob } from '#proto/model/revision/iteration';
-import { restartPolicyOf } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
 import { minuteMs, outageMs, usualPatienceMs } from './symptom.ts';
 
 export interface ServiceFacts extends Scope {

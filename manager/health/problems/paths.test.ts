@@ -5,10 +5,10 @@ import { registerNode, setDown } from '#manager/nodes/dispatcher/node-writes';
 import { startMembers } from '#manager/tasks/orchestrator/testing/primary';
 import { startReadyMembers } from '#manager/tasks/orchestrator/testing/ready';
 import type { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
+import { alertLedgers, ledgerKey } from '#model/alerts/records';
+import { nodeCondition, type PathCode, unchecked } from '#model/node/conditions';
+import { openProblems } from '#model/problems/open';
 import { AlertLedger, NodeDescription, NodeFitness } from '#proto/gen/swarm';
-import { alertLedgers, ledgerKey } from '#proto/model/alerts/records';
-import { nodeCondition, type PathCode, unchecked } from '#proto/model/node/conditions';
-import { openProblems } from '#proto/model/problems';
 import { collectMs } from '../alerts/decide.ts';
 import { changeNode, crash, pass, started, type Watched } from './testing/watch.ts';
 

@@ -5,11 +5,11 @@
 import { hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
 import { listed } from '#manager/traffic/edge/publication';
-import { type Node, NodeStatusState, type Problem, ProblemSeverity } from '#proto/gen/swarm';
-import { alertLedgers, ledgerKey } from '#proto/model/alerts/records';
-import { isEncryptedAt, tunnelAddressOf } from '#proto/model/mesh/public-traffic';
-import { defaultTunnelPort, wireguardPort } from '#proto/model/mesh/tunnel-ports';
-import { hostnameOf } from '#proto/model/node/basics';
+import { alertLedgers, ledgerKey } from '#model/alerts/records';
+import { msOfTimestamp } from '#model/base/time';
+import { isEncryptedAt, tunnelAddressOf } from '#model/network/public-traffic';
+import { defaultTunnelPort, wireguardPort } from '#model/network/tunnel-ports';
+import { hostnameOf } from '#model/node/basics';
 import {
   conditionIdOf,
   isOfPath,
@@ -17,9 +17,9 @@ import {
   type PathCode,
   peerReturnMs,
   peersIn,
-} from '#proto/model/node/conditions';
-import { problemRecords } from '#proto/model/problems';
-import { msOfTimestamp } from '#proto/model/time';
+} from '#model/node/conditions';
+import { problemRecords } from '#model/problems/open';
+import { type Node, NodeStatusState, type Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { blame, type Path } from './blame.ts';
 import { ids, ofNode, type Symptom, symptom, undecided, usualPatienceMs } from './symptom.ts';
 import { isYoung } from './track.ts';

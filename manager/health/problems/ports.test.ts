@@ -4,6 +4,9 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { diagnosisOf } from '#manager/health/explain/ports';
 import type { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
+import { timestampOfMs } from '#model/base/time';
+import { ownLevel } from '#model/levels/table';
+import { statusFor } from '#model/reasons/task';
 import { CheckTaskPortsResponse } from '#proto/gen/shoal';
 import {
   ContainerSpec,
@@ -17,9 +20,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { statusFor } from '#proto/model/reasons/task';
-import { timestampOfMs } from '#proto/model/time';
 import { changeNode, pass, started, type Watched } from './testing/watch.ts';
 
 const open = CheckTaskPortsResponse.create();

@@ -2,11 +2,11 @@
 import { isShoalError } from '#lib/errors';
 import type { Scope } from '#manager/health/explain/finding';
 import { type AgentOf, answerMsMax, diagnosisOf, tasksToAsk } from '#manager/health/explain/ports';
+import { isServing } from '#manager/model/release-transitions';
+import { hasRoutes } from '#model/edge/routes';
+import { hasPrimaryCheck } from '#model/probes/primary';
+import { chooseRuntime, plainRuntime, runtimeOf } from '#model/service/runtimes';
 import { NodeStatusState, PortConfigProtocol, ProblemSeverity, type Task } from '#proto/gen/swarm';
-import { hasRoutes } from '#proto/model/edge/routes';
-import { hasPrimaryCheck } from '#proto/model/primary';
-import { isServing } from '#proto/model/release/transitions';
-import { chooseRuntime, plainRuntime, runtimeOf } from '#proto/model/runtimes';
 import { otherPortMs, slowStartMs } from './services.ts';
 import { ofService, type Symptom, symptom, undecided } from './symptom.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { elect, startMembers } from '#manager/tasks/orchestrator/testing/primary';
-import { openProblems } from '#proto/model/problems';
+import { openProblems } from '#model/problems/open';
 import { pass, started } from './testing/watch.ts';
 
 test('primary problems: none for a minute, then two → each is listed once, with its tasks', async (t) => {

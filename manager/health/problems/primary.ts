@@ -1,11 +1,11 @@
 /** Finds a service whose tasks run, but of which none or several pass the primary check. Pure. */
 
 import { hint, type Scope, serviceName } from '#manager/health/explain/finding';
+import { isServing } from '#manager/model/release-transitions';
 import { listed } from '#manager/traffic/edge/publication';
+import { isDown } from '#model/node/basics';
+import { hasPrimaryCheck, primaryIdOf } from '#model/probes/primary';
 import { ProblemSeverity, type Task } from '#proto/gen/swarm';
-import { isDown } from '#proto/model/node/basics';
-import { hasPrimaryCheck, primaryIdOf } from '#proto/model/primary';
-import { isServing } from '#proto/model/release/transitions';
 import {
   ids,
   minuteMs,

@@ -1,8 +1,8 @@
 /** Lists a swarm that a rebuild holds back, because it would otherwise look sound. Pure. */
 import { hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
+import { defersTasks, isRehearsal, isRestricted } from '#model/rebuild/record';
 import { ProblemSeverity } from '#proto/gen/swarm';
-import { defersTasks, isRehearsal, isRestricted } from '#proto/model/rebuild';
 import { type Symptom, symptom, theSwarm } from './symptom.ts';
 
 const lacks = 'makes no backups, runs no schedules and sends no alerts';

@@ -1,8 +1,8 @@
 /** Makes the fault of a machine or a link the root of the symptoms that it can explain. Pure. */
 import type { ReadTx } from '#manager/state/store/types';
+import { msOfTimestamp } from '#model/base/time';
+import { problemRecords } from '#model/problems/open';
 import { type Problem, ProblemSeverity } from '#proto/gen/swarm';
-import { problemRecords } from '#proto/model/problems';
-import { msOfTimestamp } from '#proto/model/time';
 import { minuteMs, type Symptom } from './symptom.ts';
 import { isYoung } from './track.ts';
 

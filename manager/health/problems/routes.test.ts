@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Labels } from '#model/settings/table';
 import { type BackendFault, BackendFaultKind } from '#proto/gen/shoal';
 import { AcmeProgress, Annotations } from '#proto/gen/swarm';
-import type { Labels } from '#proto/model/settings/table';
 import { judgeRoutes } from './routes.ts';
 import { bad, good, host, started } from './testing/site.ts';
 

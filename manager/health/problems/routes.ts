@@ -17,6 +17,20 @@ import {
   routeProblemId,
   type TaskFault,
 } from '#manager/traffic/edge/route-status';
+import { whyRouteWaits } from '#manager/traffic/edge/wait-reasons';
+import { msOfTimestamp } from '#model/base/time';
+import { routeTitle } from '#model/edge/route-titles';
+import {
+  isRoutedService,
+  portFor,
+  routesOf,
+  routingOf,
+  type ServiceRoute,
+} from '#model/edge/routes';
+import { servicesThatWait } from '#model/edge/waits';
+import { isOfKind, problemRecords } from '#model/problems/open';
+import { isStandby } from '#model/release/release';
+import { isScaledToZero } from '#model/scaling/replicas';
 import { BackendFaultKind } from '#proto/gen/shoal';
 import {
   type Problem,
@@ -24,20 +38,6 @@ import {
   type Service,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { routeTitle } from '#proto/model/edge/route-titles';
-import {
-  isRoutedService,
-  portFor,
-  routesOf,
-  routingOf,
-  type ServiceRoute,
-} from '#proto/model/edge/routes';
-import { whyRouteWaits } from '#proto/model/edge/wait-reasons';
-import { servicesThatWait } from '#proto/model/edge/waits';
-import { isOfKind, problemRecords } from '#proto/model/problems';
-import { isStandby } from '#proto/model/release/release';
-import { isScaledToZero } from '#proto/model/scaling/replicas';
-import { msOfTimestamp } from '#proto/model/time';
 import {
   judgeCertificate,
   judgeDashboard,

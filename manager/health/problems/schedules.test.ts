@@ -3,8 +3,8 @@ import { type TestContext, test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { JobSchedules } from '#manager/tasks/cron/job-schedules';
+import { openProblems } from '#model/problems/open';
 import { Annotations } from '#proto/gen/swarm';
-import { openProblems } from '#proto/model/problems';
 import { pass, started } from './testing/watch.ts';
 
 /** A job that is due each minute, and whose runs hang. */

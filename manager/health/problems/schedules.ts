@@ -1,9 +1,9 @@
 /** Judges whether a scheduled job runs at its due times. Pure. */
 import { hint, type Scope, serviceName, updateHint } from '#manager/health/explain/finding';
+import { problemRecords } from '#model/problems/open';
+import { scheduleOf } from '#model/schedule/schedule';
+import { isBetweenRuns, nextDueMs } from '#model/schedule/status';
 import { ProblemSeverity } from '#proto/gen/swarm';
-import { problemRecords } from '#proto/model/problems';
-import { scheduleOf } from '#proto/model/schedule/schedule';
-import { isBetweenRuns, nextDueMs } from '#proto/model/schedule/status';
 import { ofService, returnsMin, type Symptom, symptom, undecided } from './symptom.ts';
 
 /** The due times that have passed while the next run waits in the queue, up to `returnsMin`. */

@@ -10,6 +10,7 @@ import {
 } from '#manager/health/explain/finding';
 import type { Explained } from '#manager/health/explain/placement';
 import { awaitedService } from '#manager/health/explain/task';
+import { isUpdateOpen } from '#manager/model/open-update';
 import { readHomes } from '#manager/state/places/homes';
 import { slotKey } from '#manager/state/store/types';
 import { compareAge } from '#manager/tasks/orchestrator/slot';
@@ -17,6 +18,15 @@ import { isActive } from '#manager/tasks/orchestrator/task';
 import { isRollback } from '#manager/tasks/orchestrator/update/config';
 import { isPaused, isUnderWay } from '#manager/tasks/orchestrator/update/status';
 import { awaitedVolume, isFolder } from '#manager/tasks/scheduler/volumes/volume-plan';
+import { isRunning, isWanted } from '#model/base/task-state';
+import { msOfDuration, msOfTimestamp } from '#model/base/time';
+import type { ProblemKind } from '#model/problems/kinds';
+import { isOfKind, problemRecords } from '#model/problems/open';
+import { reasonOf } from '#model/reasons/task';
+import { openRelease } from '#model/release/release';
+import { restartPolicyOf, stopGraceMs } from '#model/service/defaults';
+import { isJob } from '#model/service/iteration';
+import { recoveryPolicyOf } from '#model/volumes/away';
 import {
   NodeStatusState,
   type Problem,
@@ -25,16 +35,6 @@ import {
   type Service,
   type Task,
 } from '#proto/gen/swarm';
-import type { ProblemKind } from '#proto/model/problem-kinds';
-import { isOfKind, problemRecords } from '#proto/model/problems';
-import { reasonOf } from '#proto/model/reasons/task';
-import { openRelease } from '#proto/model/release/release';
-import { isJob } from '#proto/model/revision/iteration';
-import { isUpdateOpen } from '#proto/model/scaling/open-update';
-import { restartPolicyOf, stopGraceMs } from '#proto/model/spec-defaults';
-import { isRunning, isWanted } from '#proto/model/task-state';
-import { msOfDuration, msOfTimestamp } from '#proto/model/time';
-import { recoveryPolicyOf } from '#proto/model/volumes/away';
 import { judgeCoveredVolumes } from './anonymous-volumes.ts';
 import { isAway } from './nodes.ts';
 import { outageDeadlineMs, type ServiceFacts } from './outages.ts';

@@ -2,8 +2,8 @@
 import type { ReadTx } from '#manager/state/store/types';
 import { hasEnded, reportedAtMs } from '#manager/tasks/orchestrator/task';
 import { isReady } from '#manager/traffic/edge/readiness';
+import { isJob } from '#model/service/iteration';
 import type { Service } from '#proto/gen/swarm';
-import { isJob } from '#proto/model/revision/iteration';
 import { ids, ofService } from './symptom.ts';
 
 export interface StackState {

@@ -4,9 +4,9 @@
  */
 import type { RaftStatus } from '#manager/state/raft/types';
 import type { ReadTx } from '#manager/state/store/types';
+import { timestampOfMs } from '#model/base/time';
+import type { ConditionType } from '#model/node/conditions';
 import { Problem, ProblemSeverity } from '#proto/gen/swarm';
-import type { ConditionType } from '#proto/model/node/conditions';
-import { timestampOfMs } from '#proto/model/time';
 import { ofNode } from './symptom.ts';
 
 /** The usual patience of a symptom. */

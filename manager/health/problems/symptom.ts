@@ -2,9 +2,9 @@
 import { printable, shortened } from '#lib/text/printable';
 import type { Hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import type { AdviceKind, ProblemKind } from '#model/problems/kinds';
 import { type Node, Problem, type Service, type Task } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import type { AdviceKind, ProblemKind } from '#proto/model/problem-kinds';
 
 /** Lets `roots.ts` find the machine or link behind a symptom. Both are ids of nodes. */
 interface Places {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { msOfTimestamp } from '#model/base/time';
 import { ProblemSeverity } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
 import { runs } from '#test/support/runs';
 import {
   type ProblemObject,

@@ -3,9 +3,10 @@
  * symptom has lasted, and never before the problem that it follows from. At its deadline, both begin.
  * It ends when its symptom has been gone for a while, or at once if it reports a stored result.
  */
+
+import { deepEqual } from '#model/base/equal';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
 import type { Problem } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { returnsWithinMs, type Symptom, usualPatienceMs } from './symptom.ts';
 
 export const goneMs = 8_000;

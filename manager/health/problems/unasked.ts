@@ -1,7 +1,7 @@
 /** Finds the losses that Shoal's commands would have asked about, if there had been a user. Pure. */
 import { hint } from '#manager/health/explain/finding';
+import { listedLosses, lossText } from '#manager/tasks/orchestrator/unasked-losses';
 import { ProblemSeverity, type Service } from '#proto/gen/swarm';
-import { listedLosses, lossText } from '#proto/model/findings/unasked';
 import { ofService, type Symptom, symptom } from './symptom.ts';
 
 export function judgeUnasked(service: Service, nowMs: number): Symptom[] {

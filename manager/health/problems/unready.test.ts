@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startReadyMembers } from '#manager/tasks/orchestrator/testing/ready';
+import { isUnready } from '#model/probes/ready';
 import { Annotations } from '#proto/gen/swarm';
-import { isUnready } from '#proto/model/ready';
 import { pass, started } from './testing/watch.ts';
 
 test('unready tasks: one for a minute, then all → one problem, also under a new leader', async (t) => {

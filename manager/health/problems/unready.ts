@@ -1,10 +1,10 @@
 /** Finds a service whose tasks run, but do not pass the ready check. Pure. */
 import type { Scope } from '#manager/health/explain/finding';
 import type { Explained } from '#manager/health/explain/placement';
+import { isServing } from '#manager/model/release-transitions';
 import { isUnderWay } from '#manager/tasks/orchestrator/update/status';
+import { runsReady } from '#model/probes/ready';
 import { ProblemSeverity } from '#proto/gen/swarm';
-import { runsReady } from '#proto/model/ready';
-import { isServing } from '#proto/model/release/transitions';
 import { minuteMs, ofService, type Symptom, symptom, taskWords } from './symptom.ts';
 
 /** Replicas are not ready during an election, which takes about half of this. */

@@ -1,8 +1,8 @@
 /** Announces the end of users' certificates, which only their holders can replace. Pure. */
 import { hint } from '#manager/health/explain/finding';
 import type { ReadTx } from '#manager/state/store/types';
+import { userOf, users } from '#model/access/users';
 import { ProblemSeverity, type User } from '#proto/gen/swarm';
-import { userOf, users } from '#proto/model/access/users';
 import { endText } from './certificates.ts';
 import { type Symptom, symptom, theSwarm } from './symptom.ts';
 

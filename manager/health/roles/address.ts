@@ -1,10 +1,11 @@
 /** Finds out from the nodes' reports where the floating address has moved, and why. Pure. */
+
+import { isLeavingEdge } from '#model/edge/edge-settings';
+import { type Floating, floatingReportOf } from '#model/edge/floating';
+import type { RoleReason } from '#model/events/role-changes';
+import { isDown } from '#model/node/basics';
+import { faultsOf } from '#model/node/fitness';
 import type { RoleChange } from '#proto/gen/swarm';
-import { isLeavingEdge } from '#proto/model/edge/edge-settings';
-import { type Floating, floatingReportOf } from '#proto/model/edge/floating';
-import type { RoleReason } from '#proto/model/events/role-changes';
-import { isDown } from '#proto/model/node/basics';
-import { faultsOf } from '#proto/model/node/fitness';
 
 /** Includes the last claim of a node that is lost, so that its return does not look like a move. */
 export function claimantIdsOf(floating: Floating): string[] {

@@ -4,6 +4,8 @@ import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createFixture } from '#manager/control/testing/fixture';
 import { eventsOf } from '#manager/state/events/derive';
+import { roleChanges } from '#model/events/role-changes';
+import { ownLevel } from '#model/levels/table';
 import {
   Annotations,
   Cluster,
@@ -15,8 +17,6 @@ import {
   NodeStatus,
   NodeStatusState,
 } from '#proto/gen/swarm';
-import { roleChanges } from '#proto/model/events/role-changes';
-import { ownLevel } from '#proto/model/levels/table';
 import { RoleRecorder, type RoleRecorderOptions } from './recorder.ts';
 
 const { READY, DOWN, UNKNOWN } = NodeStatusState;

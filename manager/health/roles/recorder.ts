@@ -5,13 +5,8 @@
 import type { LeaderLoopDeps, Planner } from '#manager/state/loop/leader-loop';
 import type { RaftStatus } from '#manager/state/raft/types';
 import type { Commit, WriteTx } from '#manager/state/store/types';
-import { addressMoves, floatingOf } from '#proto/model/edge/floating';
-import {
-  recordRoleMove,
-  roleChanges,
-  roleEvent,
-  roleOwner,
-} from '#proto/model/events/role-changes';
+import { addressMoves, floatingOf } from '#model/edge/floating';
+import { recordRoleMove, roleChanges, roleEvent, roleOwner } from '#model/events/role-changes';
 import { claimantIdsOf, newHolderId, whyAddressLeft } from './address.ts';
 
 /** The former holder's report, which has the reason, may arrive this long after the new holder's. */

@@ -8,6 +8,8 @@ import { certificateInfo } from '#lib/tls/certificate';
 import { chainProblem } from '#lib/tls/verify';
 import type { RaftStatus } from '#manager/state/raft/types';
 import type { Store } from '#manager/state/store/types';
+import { durationOfMs } from '#model/base/time';
+import { newUnlockKey } from '#model/cluster/unlock-key';
 import {
   BlacklistedCertificate,
   CAConfig,
@@ -21,8 +23,6 @@ import {
   NodeSpecAvailability,
   RootCA,
 } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
-import { newUnlockKey } from '#proto/model/unlock-key';
 import { CaService } from './ca-service.ts';
 import { rootCaOf } from './cluster-security.ts';
 import { rotateJoinTokens } from './join-token.ts';

@@ -7,8 +7,11 @@
 import { isShoalError, orError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { CallContext, Handlers, Peer } from '#lib/rpc/types';
+import { validateHostNetworks } from '#manager/model/node-description';
 import type { RandomLoopDeps } from '#manager/state/loop/leader-loop';
 import type { Objects, WriteTx } from '#manager/state/store/types';
+import { unlockKeyOf } from '#model/cluster/unlock-key';
+import { isRehearsal } from '#model/rebuild/record';
 import {
   type CAService as CaServiceDescription,
   Certificate,
@@ -27,9 +30,6 @@ import {
   NodeSpecMembership,
   NodeStatus,
 } from '#proto/gen/swarm';
-import { isRehearsal } from '#proto/model/rebuild';
-import { unlockKeyOf } from '#proto/model/unlock-key';
-import { validateHostNetworks } from '#proto/model/validate/node-description';
 import { isBlocked, nodeCertificateExpiryMs, signerOf, textOf } from './cluster-signer.ts';
 import { checkEncryption, checkJoin, isOtherAddress, otherAddress } from './join-checks.ts';
 import { JoinLimit } from './join-limit.ts';

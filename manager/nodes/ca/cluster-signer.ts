@@ -1,7 +1,7 @@
 /** Reads from the cluster object how to sign certificates and which nodes are blocked. */
 import { ShoalError } from '#lib/errors';
+import { msOfDuration } from '#model/base/time';
 import type { Cluster } from '#proto/gen/swarm';
-import { msOfDuration } from '#proto/model/time';
 import { certificateExpiryMs, type Signer } from './node-certificate.ts';
 
 /** Throws `failed_precondition` if the root key is not in the cluster. */

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { oldestLevel, ownLevel } from '#model/levels/table';
+import { encryptionPlugin } from '#model/network/wireguard';
 import {
   Annotations,
   ClusterSpec,
@@ -16,8 +18,6 @@ import {
   NodeStatus,
   NodeStatusState,
 } from '#proto/gen/swarm';
-import { oldestLevel, ownLevel } from '#proto/model/levels/table';
-import { encryptionPlugin } from '#proto/model/wireguard';
 import { checkEncryption } from './join-checks.ts';
 import { anonymous, csr, type Fixture, issue, setUp } from './testing/ca.ts';
 

@@ -1,17 +1,17 @@
 /** Decides whether a machine with a valid token may join, before anything about it is stored. */
 import { isShoalError, ShoalError } from '#lib/errors';
+import { tooOldRefusal } from '#manager/model/too-old';
 import type { ReadTx } from '#manager/state/store/types';
+import { refuseUnfitManager } from '#model/checks/levels/managers';
+import { type Feature, levelFor, oldestLevel, releaseOf } from '#model/levels/table';
+import { gatewayClaims, otherClaims } from '#model/network/claims';
+import { clashesOf } from '#model/network/clashes';
+import { chooseGatewayRange, gatewayRangeOf } from '#model/network/gateway-range';
+import { networksOfNodes } from '#model/network/machine-addresses';
+import { isEncryptedAt, tunnelAddressOf, whyCannotEncrypt } from '#model/network/public-traffic';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { isRehearsal } from '#model/rebuild/record';
 import { type JoinRequest, type Node, NodeRole } from '#proto/gen/swarm';
-import { refuseUnfitManager } from '#proto/model/levels/managers';
-import { type Feature, levelFor, oldestLevel, releaseOf } from '#proto/model/levels/table';
-import { tooOldRefusal } from '#proto/model/levels/too-old';
-import { chooseGatewayRange, gatewayRangeOf } from '#proto/model/mesh/gateway-range';
-import { isEncryptedAt, tunnelAddressOf, whyCannotEncrypt } from '#proto/model/mesh/public-traffic';
-import { networksOfNodes } from '#proto/model/node/addresses';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { gatewayClaims, otherClaims } from '#proto/model/node/claims';
-import { clashesOf } from '#proto/model/node/clashes';
-import { isRehearsal } from '#proto/model/rebuild';
 
 /** Details of the error with which a manager redirects a joining node to its own advertised address. */
 export const otherAddress = { dialed: 'other' } as const;

@@ -5,10 +5,10 @@
 
 import { ShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { Timeline } from '#manager/model/timeline';
 import type { RandomLoopDeps } from '#manager/state/loop/leader-loop';
 import type { Raft } from '#manager/state/raft/types';
 import type { Node } from '#proto/gen/swarm';
-import { Timeline } from '#proto/model/clocks/timeline';
 
 /** One manager can serve connections from this many nodes. */
 export const nodesMax = 20_000;

@@ -2,7 +2,10 @@
  * The assignments of one node: tasks, and the secrets and configs that they need. The set remembers
  * what was sent and turns store changes into messages: first the complete set, then the changes.
  */
+
+import { closedIfIsolated } from '#manager/model/rehearsal/tasks';
 import type { ReadTx } from '#manager/state/store/types';
+import { withCurrentLogin } from '#model/images/login';
 import {
   Assignment,
   AssignmentChange,
@@ -12,8 +15,6 @@ import {
   Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { withCurrentLogin } from '#proto/model/images/login';
-import { closedIfIsolated } from '#proto/model/rehearsal/tasks';
 import { NodeDependencies } from './dependencies.ts';
 import { changesPerMessageMax } from './limits.ts';
 

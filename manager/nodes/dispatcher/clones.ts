@@ -6,9 +6,9 @@
 import { ShoalError } from '#lib/errors';
 import type { Peer } from '#lib/rpc/types';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { cloneRefusal, suspectRefusal } from '#model/node/clones';
 import { type Node, NodeStatusState, type SessionRequest } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { cloneRefusal, suspectRefusal } from '#proto/model/node/clones';
 import { cloneSilenceMs, clonesStoredMax } from './limits.ts';
 import type { Session } from './session.ts';
 

@@ -3,6 +3,8 @@
  * with the first task that needs it, and loses it with the last one.
  */
 import type { ReadTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { isTerminal, observedState } from '#model/base/task-state';
 import {
   Assignment,
   AssignmentChange,
@@ -11,8 +13,6 @@ import {
   Secret,
   type Task,
 } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { isTerminal, observedState } from '#proto/model/task-state';
 import { dependencyBytesPerMessageMax } from './limits.ts';
 
 /** A new kind of dependency needs an entry here, and one in the agent's dependency store. */

@@ -5,6 +5,7 @@ import { ShoalError } from '#lib/errors';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/state/store/testing/test-store';
+import { durationOfMs } from '#model/base/time';
 import {
   AssignmentsRequest,
   ContainerSpec,
@@ -25,7 +26,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { Dispatcher } from './dispatcher.ts';
 import { orphanDelayMs } from './limits.ts';
 import { alone, context, first, hello, setUp, setUpHeld } from './testing/sessions.ts';

@@ -12,7 +12,12 @@ import type { Random } from '#lib/random';
 import { answerEach } from '#lib/rpc/repeated-call';
 import { serverKeepalive } from '#lib/rpc/server';
 import type { CallContext, Handlers, Peer } from '#lib/rpc/types';
+import { tooOldRefusal } from '#manager/model/too-old';
 import type { Commit, Store, WriteTx } from '#manager/state/store/types';
+import { heartbeatsPerStream, restartMsMax } from '#model/base/limits';
+import { durationOfMs, msOfDuration } from '#model/base/time';
+import { formerHeartbeatMs, heartbeatSettingMs } from '#model/cluster/heartbeat';
+import { isTooOld } from '#model/levels/nodes';
 import {
   type AssignmentsMessage,
   type AssignmentsRequest,
@@ -29,11 +34,6 @@ import {
   UpdateTaskStatusResponse,
   type WeightedPeer,
 } from '#proto/gen/swarm';
-import { formerHeartbeatMs, heartbeatSettingMs } from '#proto/model/heartbeat';
-import { isTooOld } from '#proto/model/levels/nodes';
-import { tooOldRefusal } from '#proto/model/levels/too-old';
-import { heartbeatsPerStream, restartMsMax } from '#proto/model/limits';
-import { durationOfMs, msOfDuration } from '#proto/model/time';
 import { type Claim, Clones, type ClonesOptions, setClones } from './clones.ts';
 import { DownNodes } from './down-nodes.ts';
 import { Handover, type HandoverDeps } from './handover.ts';

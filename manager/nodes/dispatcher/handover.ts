@@ -5,8 +5,8 @@
  */
 import type { Clock, Timer } from '#lib/clock';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { openOperations } from '#model/volumes/operations';
 import { type Node, NodeRole, NodeStatusState } from '#proto/gen/swarm';
-import { openOperations } from '#proto/model/volumes/operations';
 import { nodesPerTransactionMax, workerReturnMs } from './limits.ts';
 import { awayMsOf, isRefused, restartMsOf, setNodeState } from './node-writes.ts';
 

@@ -1,5 +1,5 @@
 /** Time and size limits of the dispatcher. */
-import { defaultHeartbeatMs } from '#proto/model/heartbeat';
+import { defaultHeartbeatMs } from '#model/cluster/heartbeat';
 
 /** In small clusters agents send a heartbeat per second, so a dead node is noticed after three. */
 export const heartbeatPeriodMinMs = defaultHeartbeatMs;

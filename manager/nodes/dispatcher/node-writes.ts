@@ -1,7 +1,15 @@
 /** Changes that the dispatcher makes to stored objects, as functions on a transaction. */
 import { ShoalError } from '#lib/errors';
 import type { Peer } from '#lib/rpc/types';
+import { validateNodeDescription } from '#manager/model/node-description';
+import { orphan } from '#manager/model/task-batch';
+import { tooOldCause } from '#manager/model/too-old';
 import type { WriteTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { restartMsMax } from '#model/base/limits';
+import { durationOfMs, msOfDuration, rfc3339, timestampOfMs } from '#model/base/time';
+import { isDockerEngine, runsShoald } from '#model/levels/nodes';
+import { isOnNode } from '#model/volumes/drain';
 import {
   type Cluster,
   type Node,
@@ -11,16 +19,8 @@ import {
   NodeStatusState,
   type SessionRequest,
 } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { isDockerEngine, runsShoald } from '#proto/model/levels/nodes';
-import { tooOldCause } from '#proto/model/levels/too-old';
-import { restartMsMax } from '#proto/model/limits';
-import { withUnconfirmed } from '#proto/model/node/unconfirmed';
-import { orphan } from '#proto/model/task-batch';
-import { durationOfMs, msOfDuration, rfc3339, timestampOfMs } from '#proto/model/time';
-import { validateNodeDescription } from '#proto/model/validate/node-description';
-import { isOnNode } from '#proto/model/volumes/drain';
 import { engineReturnMs, workerReturnMs } from './limits.ts';
+import { withUnconfirmed } from './unconfirmed.ts';
 
 export function mustGetNode(tx: { node: { get(id: string): Node | undefined } }, id: string): Node {
   const node = tx.node.get(id);

@@ -4,6 +4,8 @@ import { describe, test } from 'node:test';
 import { seededRandom } from '#lib/random';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/state/store/testing/test-store';
+import { durationOfMs } from '#model/base/time';
+import { dispatcherConfigOf } from '#model/cluster/heartbeat';
 import {
   Cluster,
   ClusterSpec,
@@ -15,8 +17,6 @@ import {
   NodeStatusState,
   WeightedPeer,
 } from '#proto/gen/swarm';
-import { dispatcherConfigOf } from '#proto/model/heartbeat';
-import { durationOfMs } from '#proto/model/time';
 import { Dispatcher, type DispatcherDeps } from './dispatcher.ts';
 import { setShutDown } from './node-writes.ts';
 import { alone, context, description, first, hello, setUp, setUpHeld } from './testing/sessions.ts';

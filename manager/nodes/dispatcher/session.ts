@@ -4,10 +4,10 @@
  */
 
 import { StreamWaiter } from '#lib/rpc/stream-waiter';
+import { allowedBy } from '#model/host-access/policy';
+import { rulesLabelOf } from '#model/images/signatures';
 import type { Cluster, Node, SessionMessage, WeightedPeer } from '#proto/gen/swarm';
 import { SessionMessage as SessionMessageType } from '#proto/gen/swarm';
-import { allowedBy } from '#proto/model/host-access/policy';
-import { rulesLabelOf } from '#proto/model/images/signatures';
 import { AssignmentSet } from './assignment-set.ts';
 
 /** One of a session's streams. A node may open it again, which ends the previous one. */

@@ -6,9 +6,9 @@ import type { Clock } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { visible } from '#lib/text/visible';
 import type { ReadTx, Store, WriteTx } from '#manager/state/store/types';
+import { isTerminal } from '#model/base/task-state';
+import { timestampOfMs } from '#model/base/time';
 import { type Task, TaskStatus, type UpdateTaskStatusRequest } from '#proto/gen/swarm';
-import { isTerminal } from '#proto/model/task-state';
-import { timestampOfMs } from '#proto/model/time';
 import { reportUpdatesMax, statusesPerTransactionMax } from './limits.ts';
 
 /** Status updates that may wait. Beyond this, agents are asked to report again later. */

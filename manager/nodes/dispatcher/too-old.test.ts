@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '#lib/random';
 import { isProtocolRefusal } from '#lib/rpc/protocol';
+import { isTooOld } from '#model/levels/nodes';
 import {
   Node,
   NodeDescription,
@@ -12,7 +13,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { isTooOld } from '#proto/model/levels/nodes';
 import { Dispatcher } from './dispatcher.ts';
 import { orphanDelayMs, registrationsMax } from './limits.ts';
 import { alone, context, first, hello, setUp } from './testing/sessions.ts';

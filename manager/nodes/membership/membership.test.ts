@@ -4,6 +4,7 @@ import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import type { Raft } from '#manager/state/raft/types';
 import type { ReadTx } from '#manager/state/store/types';
+import { oldestLevel, ownLevel } from '#model/levels/table';
 import {
   JoinRequest,
   LeaveRequest,
@@ -13,7 +14,6 @@ import {
   NodeSpec,
   RaftMember,
 } from '#proto/gen/swarm';
-import { oldestLevel, ownLevel } from '#proto/model/levels/table';
 import { Membership, reachableAddress } from './membership.ts';
 import { planRoles } from './role-manager.ts';
 

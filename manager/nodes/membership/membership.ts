@@ -6,8 +6,12 @@ import { isIP } from 'node:net';
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { CallContext, Handlers } from '#lib/rpc/types';
+import { tooOldRefusal } from '#manager/model/too-old';
 import type { Member, Raft } from '#manager/state/raft/types';
 import type { Store } from '#manager/state/store/types';
+import { refuseUnfitManager } from '#model/checks/levels/managers';
+import { isDockerEngine } from '#model/levels/nodes';
+import { type Feature, levelFor, oldestLevel } from '#model/levels/table';
 import {
   HealthCheckResponse,
   HealthCheckResponseServingStatus,
@@ -20,10 +24,6 @@ import {
   RaftMember,
   type RaftMembershipService,
 } from '#proto/gen/swarm';
-import { refuseUnfitManager } from '#proto/model/levels/managers';
-import { isDockerEngine } from '#proto/model/levels/nodes';
-import { type Feature, levelFor, oldestLevel } from '#proto/model/levels/table';
-import { tooOldRefusal } from '#proto/model/levels/too-old';
 
 export interface MembershipDeps {
   readonly raft: Raft;

@@ -7,6 +7,7 @@ import { ShoalError } from '#lib/errors';
 import { StreamWaiter } from '#lib/rpc/stream-waiter';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import type { Store } from '#manager/state/store/types';
+import { isDown } from '#model/node/basics';
 import {
   CallNotice,
   type NotifyRequest,
@@ -14,7 +15,6 @@ import {
   type RelayService,
 } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
-import { isDown } from '#proto/model/node/basics';
 import { noticesPerNodeMax } from './limits.ts';
 import { nameOfNode } from './node-name.ts';
 

@@ -6,13 +6,13 @@ import { type Remote, remoteOf } from '#lib/git/remote';
 import { contentLines } from '#lib/text/secret-text';
 import { decodeText } from '#lib/text/text-file';
 import type { ReadTx } from '#manager/state/store/types';
+import { type Caller, callerOf } from '#model/access/callers';
+import { coversStack, hasRole, isSharedWith, stackOf } from '#model/access/roles';
+import { swarmUseOf } from '#model/checks/swarm-secrets';
+import { gitLimits } from '#model/git/limits';
+import { replacedName } from '#model/secrets/data-version';
+import { secretNamed } from '#model/secrets/named';
 import { type FollowedStack, GitSpec, type Secret, UserSpec } from '#proto/gen/swarm';
-import { type Caller, callerOf } from '#proto/model/access/callers';
-import { coversStack, hasRole, isSharedWith, stackOf } from '#proto/model/access/roles';
-import { swarmUseOf } from '#proto/model/access/swarm-secrets';
-import { gitLimits } from '#proto/model/git/limits';
-import { replacedName } from '#proto/model/revision/data-version';
-import { secretNamed } from '#proto/model/secrets/named';
 
 export interface Access {
   readonly user: Caller;

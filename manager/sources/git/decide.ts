@@ -2,6 +2,11 @@
 import { ShoalError } from '#lib/errors';
 import { printable, shortened } from '#lib/text/printable';
 import type { Departure } from '#manager/state/history/deployments';
+import { isOpen } from '#manager/state/history/git-status';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { isGitActor } from '#model/events/actor';
+import { gitLimits } from '#model/git/limits';
+import type { GitOutcome } from '#model/git/order';
 import {
   type Deployment,
   DeploymentEnding,
@@ -10,11 +15,6 @@ import {
   Push,
   GitStatusState as State,
 } from '#proto/gen/swarm';
-import { isGitActor } from '#proto/model/events/actor';
-import { gitLimits } from '#proto/model/git/limits';
-import type { GitOutcome } from '#proto/model/git/order';
-import { isOpen } from '#proto/model/git/status';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 
 /** As many digits as git shows. */
 const commitDigitsMin = 7;

@@ -8,6 +8,10 @@ import { addNode, context, errorWith, serviceSpec } from '#manager/control/testi
 import { watch } from '#manager/health/problems/testing/watch';
 import { newLeaderMs } from '#manager/health/problems/track';
 import { recordRemoval } from '#manager/state/history/deployments';
+import { stackLabel } from '#model/access/roles';
+import { users } from '#model/access/users';
+import { gitLimits } from '#model/git/limits';
+import { openProblems } from '#model/problems/open';
 import {
   Annotations,
   DeploymentState,
@@ -20,10 +24,6 @@ import {
   User,
   UserSpec,
 } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
-import { users } from '#proto/model/access/users';
-import { gitLimits } from '#proto/model/git/limits';
-import { openProblems } from '#proto/model/problems';
 
 import { first, second, url, World } from './testing/world.ts';
 

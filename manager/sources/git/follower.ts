@@ -9,8 +9,14 @@ import type { Remote } from '#lib/git/remote';
 import { newId } from '#lib/ids';
 import { Limiter } from '#lib/limiter';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { isOpen } from '#manager/state/history/git-status';
 import { type RandomLoopDeps, wakeOn } from '#manager/state/loop/leader-loop';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import type { Caller } from '#model/access/callers';
+import { deepEqual } from '#model/base/equal';
+import { followedStacks } from '#model/git/followed';
+import { gitLimits } from '#model/git/limits';
+import type { GitOrder, GitOutcome } from '#model/git/order';
 import {
   type Deployment,
   type FollowedStack,
@@ -18,12 +24,6 @@ import {
   GitStatus,
   GitStatusState,
 } from '#proto/gen/swarm';
-import type { Caller } from '#proto/model/access/callers';
-import { deepEqual } from '#proto/model/equal';
-import { followedStacks } from '#proto/model/git/followed';
-import { gitLimits } from '#proto/model/git/limits';
-import type { GitOrder, GitOutcome } from '#proto/model/git/order';
-import { isOpen } from '#proto/model/git/status';
 import { type Access, accessOf, ownerOf } from './access.ts';
 import {
   changeFollowed,

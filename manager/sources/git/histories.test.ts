@@ -4,13 +4,13 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { context } from '#manager/control/testing/fixture';
+import type { GitOutcome } from '#model/git/order';
 import {
   BeginDeploymentRequest,
   type Deployment,
   DeploymentState,
   GitStatusState,
 } from '#proto/gen/swarm';
-import type { GitOutcome } from '#proto/model/git/order';
 import { runs } from '#test/support/runs';
 import { first, type OpenRun, World } from './testing/world.ts';
 

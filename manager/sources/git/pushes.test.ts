@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { context, createFixture } from '#manager/control/testing/fixture';
 import { unnumberedMax } from '#manager/state/history/limits';
+import { gitLimits } from '#model/git/limits';
+import { lastingPrefix } from '#model/updates/deployment';
 import {
   DeploymentState,
   GitSpec,
@@ -10,8 +12,6 @@ import {
   GitStatusState as State,
   UpdateDeploymentRequest,
 } from '#proto/gen/swarm';
-import { gitLimits } from '#proto/model/git/limits';
-import { lastingPrefix } from '#proto/model/revision/deployment';
 import { changeFollowed } from './pushes.ts';
 import { first, second, url, World } from './testing/world.ts';
 

@@ -3,8 +3,16 @@
 import { must } from '#lib/assert';
 import { printable } from '#lib/text/printable';
 import { interruptDeployment, openDeployment } from '#manager/state/history/course';
+import { isOpen } from '#manager/state/history/git-status';
 import { deploymentWithId, putDeployment, storedDeployments } from '#manager/state/history/records';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { msOfTimestamp } from '#model/base/time';
+import { gitActor } from '#model/events/actor';
+import { followedStacks } from '#model/git/followed';
+import type { GitOutcome } from '#model/git/order';
+import { imageWaitMsOf } from '#model/git/spec';
+import { withoutSecrets } from '#model/secrets/mask';
+import { lastingPrefix } from '#model/updates/deployment';
 import {
   type Deployment,
   DeploymentEnding,
@@ -15,14 +23,6 @@ import {
   DeploymentPhase as Phase,
   Push,
 } from '#proto/gen/swarm';
-import { gitActor } from '#proto/model/events/actor';
-import { followedStacks } from '#proto/model/git/followed';
-import type { GitOutcome } from '#proto/model/git/order';
-import { imageWaitMsOf } from '#proto/model/git/spec';
-import { isOpen } from '#proto/model/git/status';
-import { lastingPrefix } from '#proto/model/revision/deployment';
-import { withoutSecrets } from '#proto/model/secrets/mask';
-import { msOfTimestamp } from '#proto/model/time';
 import { ended, lostOutcome, maySupersede, needsUndo, synced } from './decide.ts';
 
 /** What a check has found. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { ReleaseCluster } from '#manager/tasks/orchestrator/release/testing/release-cluster';
-import { followPolicyOf } from '#proto/model/images/follow';
+import { followPolicyOf } from '#model/images/follow';
 import { statusOf } from './decide.ts';
 
 const digestOf = (letter: string): string => `sha256:${letter.repeat(64)}`;

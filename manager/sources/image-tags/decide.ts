@@ -1,4 +1,9 @@
 /** Decides whether a service moves to the digest of its tag, and what its status says. Pure. */
+
+import { isUpdateOpen } from '#manager/model/open-update';
+import { systemActor } from '#model/events/actor';
+import { type FollowPolicy, taggedImageOf } from '#model/images/follow';
+import { openRelease } from '#model/release/release';
 import {
   ServiceRevisionCause as Cause,
   FollowStatus,
@@ -8,10 +13,6 @@ import {
   type ServiceSpec,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { systemActor } from '#proto/model/events/actor';
-import { type FollowPolicy, taggedImageOf } from '#proto/model/images/follow';
-import { openRelease } from '#proto/model/release/release';
-import { isUpdateOpen } from '#proto/model/scaling/open-update';
 
 const { PAUSED } = UpdateStatusUpdateState;
 

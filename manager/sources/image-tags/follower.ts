@@ -8,14 +8,14 @@ import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { listRevisions } from '#manager/state/history/revisions';
 import type { ReadTx, Store } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { deepEqual } from '#model/base/equal';
+import { isWanted } from '#model/base/task-state';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { type FollowPolicy, followPolicyOf, followStatusOf } from '#model/images/follow';
+import { loginOf } from '#model/images/login';
+import { isJob } from '#model/service/iteration';
 import { type FollowStatus, type Service, UpdateServiceRequest } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { deepEqual } from '#proto/model/equal';
-import { type FollowPolicy, followPolicyOf, followStatusOf } from '#proto/model/images/follow';
-import { loginOf } from '#proto/model/images/login';
-import { isJob } from '#proto/model/revision/iteration';
-import { isWanted } from '#proto/model/task-state';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { isBusy, type News, type Subject, specToFollow, statusOf } from './decide.ts';
 import {
   type Answer,

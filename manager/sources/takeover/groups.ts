@@ -3,9 +3,9 @@
  * names their digest, so they take effect with it in one transaction.
  */
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { StoredKind } from '#model/stored/stored-kind';
+import { takeoverGroups, versioned } from '#model/takeover/records';
 import type { TakeoverGroup } from '#proto/gen/swarm';
-import { StoredKind } from '#proto/model/stored/stored-kind';
-import { takeoverGroups, versioned } from '#proto/model/takeover';
 
 const asIs = (bytes: Uint8Array): Uint8Array => bytes;
 export const groupPieces = new StoredKind('shoal.takeover-details', { encode: asIs, decode: asIs });

@@ -12,6 +12,8 @@ import { decide } from '#manager/tasks/cron/decide';
 import { DataCluster } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
 import { serviceOf } from '#manager/traffic/network-tables/entries';
 import { NodeReports } from '#manager/traffic/network-tables/node-reports';
+import { takeovers } from '#model/takeover/records';
+import { replicaVolumes } from '#model/volumes/replica-volumes';
 import {
   Endpoint,
   EndpointSpec,
@@ -27,8 +29,6 @@ import {
   TakeoverPart,
   VolumePlace,
 } from '#proto/gen/swarm';
-import { takeovers } from '#proto/model/takeover';
-import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { putGroup } from './groups.ts';
 import { applyGroups, createGroupKeeper } from './holds.ts';
 

@@ -5,10 +5,10 @@
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { type LeaderLoopDeps, wakeOn } from '#manager/state/loop/leader-loop';
 import type { ReadTx } from '#manager/state/store/types';
+import { hasSchedule } from '#model/schedule/schedule';
+import { withRewoundSchedule } from '#model/schedule/status';
+import { isReleasedIn, takeoverGroups } from '#model/takeover/records';
 import type { Service } from '#proto/gen/swarm';
-import { hasSchedule } from '#proto/model/schedule/schedule';
-import { withRewoundSchedule } from '#proto/model/schedule/status';
-import { isReleasedIn, takeoverGroups } from '#proto/model/takeover';
 import { writeInBatches } from './batches.ts';
 import { groupsByService } from './groups.ts';
 

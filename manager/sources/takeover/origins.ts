@@ -5,6 +5,8 @@
 import { createHash } from 'node:crypto';
 import { isObject } from '#lib/objects';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { vniOption } from '#model/network/network';
+import { StoredKind } from '#model/stored/stored-kind';
 import {
   type Cluster,
   type Config,
@@ -13,8 +15,6 @@ import {
   type Secret,
   TakeoverOrigin,
 } from '#proto/gen/swarm';
-import { vniOption } from '#proto/model/network';
-import { StoredKind } from '#proto/model/stored/stored-kind';
 
 /** The key is the id of Docker's object. These are random, so they are unique across the tables. */
 export const origins = new StoredKind('shoal.takeover-origin', TakeoverOrigin);

@@ -1,4 +1,6 @@
 /** Makes the first state of a takeover from Docker's converted state. Pure. */
+
+import { takeovers, withDockerFacts } from '#model/takeover/records';
 import {
   Meta,
   type Resource,
@@ -6,7 +8,6 @@ import {
   Takeover,
   type TakeoverOrigin,
 } from '#proto/gen/swarm';
-import { takeovers, withDockerFacts } from '#proto/model/takeover';
 import { asInDocker } from './holds.ts';
 import { clusterOrigin, dataOrigin, networkOrigin, nodeOrigin, origins } from './origins.ts';
 

@@ -2,6 +2,14 @@
 
 import { printable } from '#lib/text/printable';
 import type { Change, ChangeKind, ReadTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { isTerminal, observedState, taskStateText } from '#model/base/task-state';
+import { nodeStateText, updateStateText } from '#model/events/state-texts';
+import { cloneConditions } from '#model/node/clones';
+import { summarize } from '#model/node/conditions';
+import { rebalanceStateTexts } from '#model/scaling/rebalance';
+import { desiredReplicas } from '#model/scaling/replicas';
+import { serviceModeOf } from '#model/service/defaults';
 import {
   NodeSpecAvailability as Availability,
   type Cluster,
@@ -11,14 +19,6 @@ import {
   type Service,
   type Task,
 } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { nodeStateText, updateStateText } from '#proto/model/events/state-texts';
-import { cloneConditions } from '#proto/model/node/clones';
-import { summarize } from '#proto/model/node/conditions';
-import { rebalanceStateTexts } from '#proto/model/scaling/rebalance';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
-import { serviceModeOf } from '#proto/model/spec-defaults';
-import { isTerminal, observedState, taskStateText } from '#proto/model/task-state';
 import { deploymentAttributes } from './deployment.ts';
 import { hasNewFigures, releaseAttributes } from './release.ts';
 

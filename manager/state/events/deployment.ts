@@ -3,9 +3,9 @@ import { printable } from '#lib/text/printable';
 import { deployments, storedDeployment } from '#manager/state/history/records';
 import { serviceRevisions, storedRevisions } from '#manager/state/history/storage';
 import type { ReadTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { deploymentStates } from '#model/updates/deployment';
 import { type Deployment, DeploymentState, type Service, type StoreRecord } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { deploymentStates } from '#proto/model/revision/deployment';
 import type { ResourceChange } from './storage.ts';
 
 function versionAttributes({ number, commit }: Deployment): Record<string, string> {

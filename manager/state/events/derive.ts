@@ -1,14 +1,14 @@
 /** Derives the events of a commit. Every manager gets the same ones from the same log entry. */
 
 import type { Change, Commit, ReadTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { msOfTimestamp } from '#model/base/time';
+import { roleEvent } from '#model/events/role-changes';
+import { isOwnKind, type KindWith } from '#model/stored/kinds';
+import { replicaVolumes } from '#model/volumes/replica-volumes';
 import type { StoreEvent, StoreRecord } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { certificateEvent } from '#proto/model/edge/certificate-events';
-import { roleEvent } from '#proto/model/events/role-changes';
-import { isOwnKind, type KindWith } from '#proto/model/stored/kinds';
-import { msOfTimestamp } from '#proto/model/time';
-import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { attributesOf } from './attributes.ts';
+import { certificateEvent } from './certificates.ts';
 import { deploymentEvent } from './deployment.ts';
 import { operationEvent, type ResourceChange, targetEvent, trackedEvent } from './storage.ts';
 

@@ -2,8 +2,9 @@
  * The backlog is divided into lanes with separate limits, so that frequent events do not displace
  * rare ones: neither a crashing service nor a client that is refused erases who changed what.
  */
+
+import { isClientActor } from '#model/events/actor';
 import type { StoreEvent } from '#proto/gen/swarm';
-import { isClientActor } from '#proto/model/events/actor';
 import { endOf, isBefore, type Position } from './cursor.ts';
 
 export const laneNames = ['tasks', 'system', 'changes', 'records', 'refusals'] as const;

@@ -1,7 +1,7 @@
 /** The attributes that a release adds to the events of its service. */
 import { printable } from '#lib/text/printable';
+import { deepEqual } from '#model/base/equal';
 import { type ReleaseStatus, ReleaseStatusState, type Service } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
 
 const { HOLDING, PROMOTED, COMPLETED, ABORTED } = ReleaseStatusState;
 

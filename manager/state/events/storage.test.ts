@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import type { WriteTx } from '#manager/state/store/types';
+import { backupTargets, putTarget } from '#model/backups/targets';
+import { putOperation, volumeOperations } from '#model/volumes/operations';
 import {
   Backup,
   BackupTarget,
@@ -11,8 +13,6 @@ import {
   VolumeOperation,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { backupTargets, putTarget } from '#proto/model/backups/targets';
-import { putOperation, volumeOperations } from '#proto/model/volumes/operations';
 import { eventsOf } from './derive.ts';
 
 const { COPYING, STOPPING, ABORTING, FAILED } = VolumeOperationPhase;

@@ -3,6 +3,12 @@ import { damageText } from '#lib/restic/damage';
 import { withoutStorageDetail } from '#lib/restic/problems';
 import { printable, shortened } from '#lib/text/printable';
 import type { Change, Commit, ReadTx } from '#manager/state/store/types';
+import { damageNames } from '#model/backups/damage';
+import { backupTargets, targetName } from '#model/backups/targets';
+import { deepEqual } from '#model/base/equal';
+import { rfc3339 } from '#model/base/time';
+import { verbOf, volumeNamesOf, volumeOperations } from '#model/volumes/operations';
+import { trackedVolumes } from '#model/volumes/tracked';
 import {
   type BackupTarget,
   type StoreRecord,
@@ -11,12 +17,6 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { damageNames } from '#proto/model/backups/damage';
-import { backupTargets, targetName } from '#proto/model/backups/targets';
-import { deepEqual } from '#proto/model/equal';
-import { rfc3339 } from '#proto/model/time';
-import { verbOf, volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 
 export type ResourceChange = Extract<Change, { table: 'resource' }>;
 type Attributes = Record<string, string>;

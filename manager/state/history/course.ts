@@ -5,6 +5,10 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { isGitActor, withoutClaim } from '#model/events/actor';
+import { followedStacks } from '#model/git/followed';
+import { refusedAs } from '#model/reasons/refusals';
 import {
   type BeginDeploymentRequest,
   type CancelDeploymentRequest,
@@ -16,10 +20,6 @@ import {
   DeploymentState as State,
   type UpdateDeploymentRequest,
 } from '#proto/gen/swarm';
-import { isGitActor, withoutClaim } from '#proto/model/events/actor';
-import { followedStacks } from '#proto/model/git/followed';
-import { refusedAs } from '#proto/model/reasons/refusals';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { deploymentsMax, unnumberedMax, unnumberedMsMax } from './limits.ts';
 import {
   allDeployments,

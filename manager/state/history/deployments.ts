@@ -1,6 +1,10 @@
 /** Relates the deployments of a stack to its services: what they have removed, and what tasks run. */
 
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { msOfTimestamp } from '#model/base/time';
+import { isClientActor } from '#model/events/actor';
+import { followedStacks, paused } from '#model/git/followed';
 import {
   type DeploymentMark,
   GitStatusState,
@@ -8,10 +12,6 @@ import {
   type Service,
   type ServiceRevision,
 } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { isClientActor } from '#proto/model/events/actor';
-import { followedStacks, paused } from '#proto/model/git/followed';
-import { msOfTimestamp } from '#proto/model/time';
 import {
   allDeployments,
   putDeployment,

@@ -6,6 +6,7 @@ import { nullLogger } from '#lib/log';
 import { context, createFixture, errorWith, serviceSpec } from '#manager/control/testing/fixture';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import { ReleaseCluster } from '#manager/tasks/orchestrator/release/testing/release-cluster';
+import { specBytesMax } from '#model/base/limits';
 import {
   ContainerSpec,
   GetRollbackSpecRequest,
@@ -18,7 +19,6 @@ import {
   UpdateConfig,
   UpdateServiceRequest,
 } from '#proto/gen/swarm';
-import { specBytesMax } from '#proto/model/limits';
 import { keptSpecBytesMax, revisionsMax, scaleRevisionsMax } from './limits.ts';
 import { listRevisions } from './revisions.ts';
 import { planRollback } from './rollback.ts';

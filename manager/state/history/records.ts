@@ -1,11 +1,11 @@
 /** Stores the records of deployments. One without a number has another form of key. */
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { msOfTimestamp } from '#model/base/time';
+import { followedStacks } from '#model/git/followed';
+import { StoredKind } from '#model/stored/stored-kind';
+import { leaseMs } from '#model/updates/deployment';
 import { Deployment, DeploymentState as State } from '#proto/gen/swarm';
-import { followedStacks } from '#proto/model/git/followed';
-import { statusOf } from '#proto/model/git/status';
-import { leaseMs } from '#proto/model/revision/deployment';
-import { StoredKind } from '#proto/model/stored/stored-kind';
-import { msOfTimestamp } from '#proto/model/time';
+import { statusOf } from './git-status.ts';
 import { numberedId } from './storage.ts';
 
 export const deployments = new StoredKind('shoal.deployment', Deployment);

@@ -6,7 +6,9 @@
  */
 
 import { must } from '#lib/assert';
+import { abortedRelease, completedRelease } from '#manager/model/release-transitions';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { openRelease, releasePolicyOf } from '#model/release/release';
 import {
   ServiceRevisionCause as Cause,
   type DeploymentMark,
@@ -18,8 +20,6 @@ import {
   type ServiceSpec,
   type Version,
 } from '#proto/gen/swarm';
-import { openRelease, releasePolicyOf } from '#proto/model/release/release';
-import { abortedRelease, completedRelease } from '#proto/model/release/transitions';
 import { isSameSpec, isScaling, keptSpec, networkNamesOf } from './specs.ts';
 import {
   pruneRevisions,

@@ -2,6 +2,8 @@
 
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { desiredReplicas, withAutoscaling } from '#model/scaling/replicas';
+import { requireRevision } from '#model/updates/history';
 import type {
   ContainerSpec,
   GetRollbackSpecRequest,
@@ -9,8 +11,6 @@ import type {
   Service,
   TaskSpec,
 } from '#proto/gen/swarm';
-import { requireRevision } from '#proto/model/revision/history';
-import { desiredReplicas, withAutoscaling } from '#proto/model/scaling/replicas';
 import { keptSpecBytesMax } from './limits.ts';
 import { listRevisions } from './revisions.ts';
 import { isSameSpec, networkNamesOf } from './specs.ts';

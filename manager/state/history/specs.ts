@@ -1,8 +1,8 @@
 /** What the history keeps of a spec, and how it compares two. */
 import type { ReadTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { attachmentsOf, networkName } from '#model/network/network';
 import { ServiceSpec } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { attachmentsOf, networkName } from '#proto/model/network';
 import { keptSpecBytesMax } from './limits.ts';
 
 /** Registry credentials expire and get revoked, so a rollback uses the current ones. */

@@ -4,13 +4,13 @@
  */
 
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { StoredKind } from '#model/stored/stored-kind';
 import {
   Annotations,
   type Resource,
   ServiceRevision,
   ServiceRevisionCause,
 } from '#proto/gen/swarm';
-import { StoredKind } from '#proto/model/stored/stored-kind';
 import { historyBytesMax, revisionsMax, scaleRevisionsMax } from './limits.ts';
 
 export const serviceRevisions = new StoredKind('shoal.service-revision', ServiceRevision, {

@@ -2,6 +2,12 @@
  * Decides what the assignment of a task means for the volumes of its replica: which places to note,
  * which volumes the node must find, and whether the task starts without its data. Pure.
  */
+
+import { deepEqual } from '#model/base/equal';
+import { volumeNoteStart } from '#model/volumes/away';
+import { sourceKey } from '#model/volumes/mounts';
+import { namesOn } from '#model/volumes/names';
+import { reportedVolume } from '#model/volumes/report';
 import {
   type Node,
   type ReplicaVolumes,
@@ -10,11 +16,6 @@ import {
   VolumePlaceState,
   type VolumeReset,
 } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { volumeNoteStart } from '#proto/model/volumes/away';
-import { sourceKey } from '#proto/model/volumes/mounts';
-import { namesOn } from '#proto/model/volumes/names';
-import { reportedVolume } from '#proto/model/volumes/report';
 import {
   homeOf,
   isBoundTo,

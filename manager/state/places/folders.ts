@@ -4,6 +4,21 @@
  * run last. It outlives the service.
  */
 import { type ReadTx, slotKey, type WriteTx } from '#manager/state/store/types';
+import { unmetConstraint } from '#model/base/constraint';
+import { compareCreation } from '#model/base/creation-order';
+import { observedState } from '#model/base/task-state';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { isActive } from '#model/node/occupancy';
+import { isRehearsal } from '#model/rebuild/record';
+import { serviceModeOf } from '#model/service/defaults';
+import { newestFirst, StoredKind } from '#model/stored/stored-kind';
+import { mayLeaveVolumes, volumeNoteStart } from '#model/volumes/away';
+import { dataFoldersOf, type FolderKinds, folderKindsOf } from '#model/volumes/folders';
+import { dataPathsOf, staysTogether } from '#model/volumes/local-data';
+import { sourceKey } from '#model/volumes/mounts';
+import { namesOn } from '#model/volumes/names';
+import { normalSource } from '#model/volumes/normal-path';
+import { type ReplicaKey, replicaVolumesKey } from '#model/volumes/replica-volumes';
 import {
   type Node,
   ReplicaVolumes,
@@ -12,21 +27,6 @@ import {
   TaskState,
   VolumePlace,
 } from '#proto/gen/swarm';
-import { compareCreation } from '#proto/model/clocks/creation-order';
-import { unmetConstraint } from '#proto/model/constraint';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { isActive } from '#proto/model/node/occupancy';
-import { isRehearsal } from '#proto/model/rebuild';
-import { serviceModeOf } from '#proto/model/spec-defaults';
-import { newestFirst, StoredKind } from '#proto/model/stored/stored-kind';
-import { observedState } from '#proto/model/task-state';
-import { mayLeaveVolumes, volumeNoteStart } from '#proto/model/volumes/away';
-import { dataFoldersOf, type FolderKinds, folderKindsOf } from '#proto/model/volumes/folders';
-import { dataPathsOf, staysTogether } from '#proto/model/volumes/local-data';
-import { sourceKey } from '#proto/model/volumes/mounts';
-import { namesOn } from '#proto/model/volumes/names';
-import { normalSource } from '#proto/model/volumes/normal-path';
-import { type ReplicaKey, replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
 import { hasSurelyRun } from './learn.ts';
 
 export const replicaFolders = new StoredKind('shoal.replica-folders', ReplicaVolumes);

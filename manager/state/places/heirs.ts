@@ -3,14 +3,14 @@
  * was moved or backed up, and otherwise by the moment of its creation.
  */
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { isDockerEngine } from '#model/levels/nodes';
+import { hostnameOf } from '#model/node/basics';
+import { BlockedVolumes, recordOfReported } from '#model/volumes/blocked';
+import { operationOn } from '#model/volumes/operations';
+import { reportedVolume } from '#model/volumes/report';
+import { isTwin, trackedOn } from '#model/volumes/tracked';
 import { type Node, NodeStatusState, type NodeVolume, type VolumePlace } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { isDockerEngine } from '#proto/model/levels/nodes';
-import { hostnameOf } from '#proto/model/node/basics';
-import { BlockedVolumes, recordOfReported } from '#proto/model/volumes/holds';
-import { operationOn } from '#proto/model/volumes/operations';
-import { reportedVolume } from '#proto/model/volumes/report';
-import { isTwin, trackedOn } from '#proto/model/volumes/tracked';
 import { handOver } from './hand-over.ts';
 import { allRecords } from './records.ts';
 

@@ -1,6 +1,16 @@
 /** What the scheduler reads in the store about the data of replicas. */
 
 import type { ReadTx } from '#manager/state/store/types';
+import { compareCreation } from '#model/base/creation-order';
+import { observedState } from '#model/base/task-state';
+import { isOneOff } from '#model/service/one-off';
+import { newestFirst } from '#model/stored/stored-kind';
+import { mayLeaveVolumes } from '#model/volumes/away';
+import { BlockedVolumes } from '#model/volumes/blocked';
+import { awaitsMove, drainMoves } from '#model/volumes/drain';
+import { staysTogether } from '#model/volumes/local-data';
+import { lastWithContainer } from '#model/volumes/node-bound';
+import { replicaVolumes } from '#model/volumes/replica-volumes';
 import {
   type Node,
   NodeSpecAvailability,
@@ -11,16 +21,6 @@ import {
   type VolumePlace,
   VolumePlaceState,
 } from '#proto/gen/swarm';
-import { compareCreation } from '#proto/model/clocks/creation-order';
-import { isOneOff } from '#proto/model/one-off';
-import { newestFirst } from '#proto/model/stored/stored-kind';
-import { observedState } from '#proto/model/task-state';
-import { mayLeaveVolumes } from '#proto/model/volumes/away';
-import { awaitsMove, drainMoves } from '#proto/model/volumes/drain';
-import { BlockedVolumes } from '#proto/model/volumes/holds';
-import { staysTogether } from '#proto/model/volumes/local-data';
-import { lastWithContainer } from '#proto/model/volumes/node-bound';
-import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { awaitedFolder, type Folder, folderOf } from './folders.ts';
 import { Heirs } from './heirs.ts';
 import { homeOf, mayHaveData, type NodeLookup, volumesOf } from './places.ts';

@@ -1,5 +1,9 @@
 /** Lists which volumes of which nodes have the data of replicas, and which belong together. */
 import type { ReadTx } from '#manager/state/store/types';
+import { namedVolumeMounts } from '#model/volumes/mounts';
+import { lastingSources, namesOn } from '#model/volumes/names';
+import { replicaVolumesKey } from '#model/volumes/replica-volumes';
+import { volumeUsers } from '#model/volumes/users';
 import {
   type Mount,
   NodeStatusState,
@@ -8,10 +12,6 @@ import {
   Task,
   VolumePlaceState,
 } from '#proto/gen/swarm';
-import { namedVolumeMounts } from '#proto/model/volumes/mounts';
-import { lastingSources, namesOn } from '#proto/model/volumes/names';
-import { replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
-import { volumeUsers } from '#proto/model/volumes/users';
 import { isBoundTo, isUnwritten, type NodeLookup, volumesOf } from './places.ts';
 import { allRecords, isSlot } from './records.ts';
 

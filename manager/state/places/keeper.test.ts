@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { DataCluster } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
+import { acceptedDiscards, standingConsents, termsOf } from '#model/updates/discard-consent';
 import { AcceptedDiscard } from '#proto/gen/swarm';
-import { acceptedDiscards, standingConsents, termsOf } from '#proto/model/volumes/discard-consent';
 
 test('a consent to discard files: its change is rolled back → a later change does not revive it', async (t) => {
   const cluster = await DataCluster.start();

@@ -7,6 +7,14 @@
 import type { Planner } from '#manager/state/loop/leader-loop';
 import { checkCost } from '#manager/state/loop/leader-loop';
 import type { Change, Commit, ReadTx, Store, WriteTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { observedState } from '#model/base/task-state';
+import { isActive } from '#model/node/occupancy';
+import { settings } from '#model/settings/table';
+import { hasSameTopic } from '#model/settings/validate';
+import { newestFirst, type StoredKind } from '#model/stored/stored-kind';
+import { acceptedDiscards, consentsOf } from '#model/updates/discard-consent';
+import { type ReplicaKey, replicaVolumes, replicaVolumesKey } from '#model/volumes/replica-volumes';
 import {
   NodeStatusState,
   type ReplicaVolumes,
@@ -16,19 +24,7 @@ import {
   TaskState,
   type VolumePlace,
 } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { isActive } from '#proto/model/node/occupancy';
-import { settings } from '#proto/model/settings/table';
-import { hasSameTopic } from '#proto/model/settings/validate';
-import { newestFirst, type StoredKind } from '#proto/model/stored/stored-kind';
-import { observedState } from '#proto/model/task-state';
-import { unapprovedVolumes } from '#proto/model/volumes/approval';
-import { acceptedDiscards, consentsOf } from '#proto/model/volumes/discard-consent';
-import {
-  type ReplicaKey,
-  replicaVolumes,
-  replicaVolumesKey,
-} from '#proto/model/volumes/replica-volumes';
+import { unapprovedVolumes } from './approval.ts';
 import { claim, lateReset } from './claim.ts';
 import { folderKeyOf, recordFolders, renewFolders, replicaFolders } from './folders.ts';
 import { Heirs, inherit } from './heirs.ts';

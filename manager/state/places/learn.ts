@@ -3,6 +3,14 @@
  * Only facts change a place: a task that has run, or a removal that its node reports. That a task or
  * a volume is absent from a list changes nothing.
  */
+
+import { compareCreation } from '#model/base/creation-order';
+import { deepEqual } from '#model/base/equal';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { isActive } from '#model/node/occupancy';
+import { namesOn } from '#model/volumes/names';
+import { nodeBoundSources } from '#model/volumes/node-bound';
+import { reportedRemoval } from '#model/volumes/report';
 import {
   type ReplicaVolumes,
   type Task,
@@ -10,13 +18,6 @@ import {
   type VolumePlace,
   VolumePlaceState,
 } from '#proto/gen/swarm';
-import { compareCreation } from '#proto/model/clocks/creation-order';
-import { deepEqual } from '#proto/model/equal';
-import { isActive } from '#proto/model/node/occupancy';
-import { isTerminal, observedState } from '#proto/model/task-state';
-import { namesOn } from '#proto/model/volumes/names';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
-import { reportedRemoval } from '#proto/model/volumes/report';
 import { creationOn, isBoundTo, type NodeLookup, placeOn, volumesOf } from './places.ts';
 
 const { USED, ASSIGNED, UNUSED, REMOVED } = VolumePlaceState;

@@ -1,4 +1,9 @@
 /** Matches the mounts of a task with the places that the record of its replica names. Pure. */
+
+import { fillsVolume } from '#model/files/carried';
+import { hostnameOf } from '#model/node/basics';
+import { type Host, lastingSources, namesOn } from '#model/volumes/names';
+import { reportedRemoval, reportedVolume } from '#model/volumes/report';
 import {
   type Node,
   NodeDescription,
@@ -6,10 +11,6 @@ import {
   VolumePlace,
   VolumePlaceState,
 } from '#proto/gen/swarm';
-import { fillsVolume } from '#proto/model/files/carried';
-import { hostnameOf } from '#proto/model/node/basics';
-import { type Host, lastingSources, namesOn } from '#proto/model/volumes/names';
-import { reportedRemoval, reportedVolume } from '#proto/model/volumes/report';
 
 export type NodeLookup = (id: string) => Node | undefined;
 

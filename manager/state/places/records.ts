@@ -2,6 +2,16 @@
 
 import { shortId } from '#lib/restic/problems';
 import { type ReadTx, slotKey, type WriteTx } from '#manager/state/store/types';
+import { hostnameOf } from '#model/node/basics';
+import { serviceModeOf } from '#model/service/defaults';
+import { sourceServiceId } from '#model/service/one-off';
+import { volumeNoteStart } from '#model/volumes/away';
+import { namedVolumeMounts, sourceKeysOf } from '#model/volumes/mounts';
+import { nodeBoundSources } from '#model/volumes/node-bound';
+import { type ReplicaKey, replicaVolumes, replicaVolumesKey } from '#model/volumes/replica-volumes';
+import { reportedVolume } from '#model/volumes/report';
+import { trackedVolumes } from '#model/volumes/tracked';
+import { mountedNames } from '#model/volumes/users';
 import {
   type Node,
   NodeStatusState,
@@ -10,21 +20,7 @@ import {
   TaskVolumes,
   VolumePlaceState,
 } from '#proto/gen/swarm';
-import { hostnameOf } from '#proto/model/node/basics';
-import { sourceServiceId } from '#proto/model/one-off';
-import { serviceModeOf } from '#proto/model/spec-defaults';
-import { unapprovedOf } from '#proto/model/volumes/approval';
-import { volumeNoteStart } from '#proto/model/volumes/away';
-import { namedVolumeMounts, sourceKeysOf } from '#proto/model/volumes/mounts';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
-import {
-  type ReplicaKey,
-  replicaVolumes,
-  replicaVolumesKey,
-} from '#proto/model/volumes/replica-volumes';
-import { reportedVolume } from '#proto/model/volumes/report';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
-import { mountedNames } from '#proto/model/volumes/users';
+import { unapprovedOf } from './approval.ts';
 import { claim } from './claim.ts';
 import { folderNote, sharesOf } from './folders.ts';
 import { learn } from './learn.ts';

@@ -2,11 +2,16 @@
  * The steps that give objects of earlier releases today's form, oldest first. They also convert what
  * Docker has stored or reports. docs/internals/formats.md says what a step must guarantee.
  */
+
+import {
+  defaultHeartbeatMs,
+  dispatcherConfigOf,
+  heartbeatSettingMs,
+} from '#model/cluster/heartbeat';
+import { legacyTaskReason, legacyUpdateReason } from '#model/reasons/legacy';
+import { StoredKind } from '#model/stored/stored-kind';
+import { normalSource } from '#model/volumes/normal-path';
 import { ReplicaVolumes, TaskReason, TaskState } from '#proto/gen/swarm';
-import { defaultHeartbeatMs, dispatcherConfigOf, heartbeatSettingMs } from '#proto/model/heartbeat';
-import { legacyTaskReason, legacyUpdateReason } from '#proto/model/reasons/legacy';
-import { StoredKind } from '#proto/model/stored/stored-kind';
-import { normalSource } from '#proto/model/volumes/normal-path';
 import type { Objects, TableName } from './types.ts';
 
 interface StepOf<T extends TableName> {

@@ -3,6 +3,13 @@ import assert from 'node:assert/strict';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { durationOfMs, msOfDuration } from '#model/base/time';
+import { heartbeatSettingMs } from '#model/cluster/heartbeat';
+import { oldestLevel } from '#model/levels/table';
+import { legacyTaskReason, legacyUpdateReason } from '#model/reasons/legacy';
+import { reasonOf, updateReasonOf } from '#model/reasons/task';
+import { StoredKind } from '#model/stored/stored-kind';
+import { normalSource } from '#model/volumes/normal-path';
 import {
   Cluster,
   ClusterSpec,
@@ -23,13 +30,6 @@ import {
   UpdateStatus,
   VolumePlace,
 } from '#proto/gen/swarm';
-import { heartbeatSettingMs } from '#proto/model/heartbeat';
-import { oldestLevel } from '#proto/model/levels/table';
-import { legacyTaskReason, legacyUpdateReason } from '#proto/model/reasons/legacy';
-import { reasonOf, updateReasonOf } from '#proto/model/reasons/task';
-import { StoredKind } from '#proto/model/stored/stored-kind';
-import { durationOfMs, msOfDuration } from '#proto/model/time';
-import { normalSource } from '#proto/model/volumes/normal-path';
 import { runs } from '#test/support/runs';
 import { migrated } from './migration.ts';
 import { steps } from './migration-steps.ts';

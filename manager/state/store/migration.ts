@@ -3,8 +3,9 @@
  * object keeps its version and times, because decisions and clients compare them. So the migration
  * proposes nothing: every manager computes the same objects, and its next snapshot saves them.
  */
+
+import { isTooOld } from '#model/levels/nodes';
 import type { Node } from '#proto/gen/swarm';
-import { isTooOld } from '#proto/model/levels/nodes';
 import { deepFreeze } from './freeze.ts';
 import { steps } from './migration-steps.ts';
 import type { Tables } from './state.ts';

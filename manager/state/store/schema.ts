@@ -3,12 +3,12 @@
  * here and one in `Indexes`.
  */
 
+import { hostKeysOf } from '#manager/model/host-index';
+import { portsOf } from '#manager/model/service-ports';
+import { taskName } from '#model/base/task-name';
+import { stableSpecOf } from '#model/release/release';
+import { oneOffOf } from '#model/service/one-off';
 import type { NetworkAttachmentConfig, ServiceSpec, TaskSpec } from '#proto/gen/swarm';
-import { hostKeysOf } from '#proto/model/edge/host-index';
-import { portsOf } from '#proto/model/mesh/service-ports';
-import { oneOffOf } from '#proto/model/one-off';
-import { stableSpecOf } from '#proto/model/release/release';
-import { taskName } from '#proto/model/task-name';
 import { type Indexes, type Objects, slotKey, type TableName } from './types.ts';
 
 /** Returns the keys of an object in one index, or none if the index leaves the object out. */

@@ -4,8 +4,8 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { nullLogger } from '#lib/log';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
+import { msOfTimestamp } from '#model/base/time';
 import { Node, Service, Task } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
 import { createHeldStore, createTestStore } from './testing/test-store.ts';
 import type { Commit } from './types.ts';
 

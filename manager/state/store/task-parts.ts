@@ -2,9 +2,10 @@
  * Most of a task is a copy of its service's spec and networks. Tasks that the leader creates share
  * these objects; this lets decoded tasks share them too, which saves most of their memory.
  */
+
+import { deepEqual } from '#model/base/equal';
+import { specInForce } from '#model/service/depends-on';
 import { type Network, NetworkAttachment, type Service, Task } from '#proto/gen/swarm';
-import { specInForce } from '#proto/model/depends-on';
-import { deepEqual } from '#proto/model/equal';
 import type { Tables } from './state.ts';
 
 function shared<T>(own: T, ...others: readonly (T | undefined)[]): T {

@@ -5,10 +5,10 @@
  */
 import { assert } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { timestampOfMs } from '#model/base/time';
+import { refusedAs } from '#model/reasons/refusals';
 import type { Timestamp } from '#proto/gen/google';
 import { Meta, StoreRecord } from '#proto/gen/swarm';
-import { refusedAs } from '#proto/model/reasons/refusals';
-import { timestampOfMs } from '#proto/model/time';
 import { deepFreeze } from './freeze.ts';
 import { migrated } from './migration.ts';
 import type { Owner } from './ordered-map.ts';

@@ -84,7 +84,7 @@ export type ReadTx = { readonly [T in TableName]: TableView<T> };
  * creation and update time); of the caller's `meta`, it only compares the version.
  */
 export interface WriteTx extends ReadTx {
-  /** Who makes the transaction; see `proto/model/events/actor.ts`. */
+  /** Who makes the transaction; see `model/events/actor.ts`. */
   readonly actor: string;
   /** Adds an event that does not follow from a changed object. */
   record(record: Partial<StoreRecord>): void;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { observedState } from '#model/base/task-state';
 import {
   EndpointSpec,
   EndpointSpecResolutionMode,
@@ -11,7 +12,6 @@ import {
   TaskSpec,
   TaskState,
 } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
 import { addressQuarantineMs } from './limits.ts';
 import { describeAddressHistories } from './testing/address-histories.ts';
 import { type AllocatorBench, lan, withBench } from './testing/allocator-bench.ts';

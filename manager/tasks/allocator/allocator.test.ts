@@ -8,6 +8,7 @@ import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import type { Store } from '#manager/state/store/types';
+import { observedState } from '#model/base/task-state';
 import {
   Annotations,
   EndpointSpec,
@@ -21,7 +22,6 @@ import {
   Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
 import { runs } from '#test/support/runs';
 import { Allocator } from './allocator.ts';
 import { gatewayQuarantineMs } from './limits.ts';

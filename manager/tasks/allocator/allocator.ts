@@ -7,11 +7,11 @@
 
 import { LeaderLoop, type Planner, type RandomLoopDeps } from '#manager/state/loop/leader-loop';
 import type { Commit, WriteTx } from '#manager/state/store/types';
+import { floatingPolicyOf } from '#model/edge/floating';
+import { gatewayRangeOf } from '#model/network/gateway-range';
+import { addressesOfNodes } from '#model/network/machine-addresses';
+import { isTakingOver } from '#model/takeover/records';
 import { TaskState } from '#proto/gen/swarm';
-import { floatingPolicyOf } from '#proto/model/edge/floating';
-import { gatewayRangeOf } from '#proto/model/mesh/gateway-range';
-import { addressesOfNodes } from '#proto/model/node/addresses';
-import { isTakingOver } from '#proto/model/takeover';
 import { AddressAllocator } from './address/address-allocator.ts';
 import { AddressIndex } from './address/address-index.ts';
 import { allocateEndpoint, hasSurplus, isAllocated } from './endpoint.ts';

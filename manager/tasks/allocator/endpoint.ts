@@ -3,6 +3,10 @@
  * a virtual address in each of its networks. The endpoint also holds the spec that it was made for.
  */
 import type { ReadTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { attachmentsOf, isLan, isNodeLocal, networkName } from '#model/network/network';
+import { specInForce } from '#model/service/depends-on';
 import {
   Endpoint,
   EndpointSpecResolutionMode,
@@ -10,10 +14,6 @@ import {
   type Network,
   type Service,
 } from '#proto/gen/swarm';
-import { specInForce } from '#proto/model/depends-on';
-import { deepEqual } from '#proto/model/equal';
-import { attachmentsOf, isLan, isNodeLocal, networkName } from '#proto/model/network';
-import { isTerminal, observedState } from '#proto/model/task-state';
 import type { AddressAllocator } from './address/address-allocator.ts';
 import { type AddressIndex, meshPorts } from './address/address-index.ts';
 import { arePortsComplete, choosePorts } from './ports.ts';

@@ -6,10 +6,10 @@
 import { formatIpBlock, type IpBlock, ipBlocksOverlap, parseIpv4Block } from '#lib/ip/ip-block';
 import type { Logger } from '#lib/log';
 import type { Commit, ReadTx, WriteTx } from '#manager/state/store/types';
+import { compareCreation } from '#model/base/creation-order';
+import { gatewayBlockPrefix, networksWithin } from '#model/network/gateway-range';
+import { networksOfNodes } from '#model/network/machine-addresses';
 import { type Node, NodeStatus } from '#proto/gen/swarm';
-import { compareCreation } from '#proto/model/clocks/creation-order';
-import { gatewayBlockPrefix, networksWithin } from '#proto/model/mesh/gateway-range';
-import { networksOfNodes } from '#proto/model/node/addresses';
 import {
   blockAt,
   type Choice,

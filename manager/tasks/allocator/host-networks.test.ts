@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { ipBlocksOverlap, requireIpv4Block } from '#lib/ip/ip-block';
+import { ipv4Blocks } from '#model/network/gateway-range';
 import { Node, NodeDescription } from '#proto/gen/swarm';
-import { ipv4Blocks } from '#proto/model/mesh/gateway-range';
 import { setGatewayRange } from './network/default-networks.ts';
 import { type AllocatorBench, withBench } from './testing/allocator-bench.ts';
 

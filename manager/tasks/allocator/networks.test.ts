@@ -3,6 +3,8 @@ import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { ipBlocksOverlap, parseIpBlock } from '#lib/ip/ip-block';
+import { defaultGatewayRange } from '#model/network/gateway-range';
+import { networkName, vniOf, vniOption } from '#model/network/network';
 import {
   Driver,
   IPAMConfig,
@@ -12,8 +14,6 @@ import {
   NodeStatus,
   TaskState,
 } from '#proto/gen/swarm';
-import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
-import { networkName, vniOf, vniOption } from '#proto/model/network';
 import { gatewayQuarantineMs, networkQuarantineMs } from './limits.ts';
 import { type AllocatorBench, withBench } from './testing/allocator-bench.ts';
 

@@ -1,9 +1,9 @@
 /** Gives every node a unique small number. If two nodes have the same one, the older keeps it. */
 import type { Logger } from '#lib/log';
 import type { WriteTx } from '#manager/state/store/types';
+import { compareCreation } from '#model/base/creation-order';
+import { isProviderNumber } from '#model/network/node-addresses';
 import type { Node } from '#proto/gen/swarm';
-import { compareCreation } from '#proto/model/clocks/creation-order';
-import { isProviderNumber } from '#proto/model/mesh/node-addresses';
 import { nodeNumberMax } from './limits.ts';
 import { keyOf, type Releases } from './releases.ts';
 

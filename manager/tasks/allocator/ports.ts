@@ -3,8 +3,8 @@
  * cluster, per protocol. Host-mode ports are only checked by the scheduler, per node.
  */
 
+import { isMesh } from '#model/network/network';
 import { type PortConfig, PortConfigProtocol } from '#proto/gen/swarm';
-import { isMesh } from '#proto/model/network';
 import type { AddressIndex } from './address/address-index.ts';
 import { autoPortMax, autoPortMin } from './limits.ts';
 

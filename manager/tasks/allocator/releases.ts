@@ -4,10 +4,10 @@
  * leader knows what was released under the old one. Times come from the objects if they have them.
  */
 import type { Change, Commit, ReadTx } from '#manager/state/store/types';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { msOfTimestamp } from '#model/base/time';
+import { isLan, vniOf } from '#model/network/network';
 import { type Network, type Task, TaskState } from '#proto/gen/swarm';
-import { isLan, vniOf } from '#proto/model/network';
-import { isTerminal, observedState } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
 import {
   addressQuarantineMs,
   gatewayQuarantineMs,

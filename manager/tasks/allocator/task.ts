@@ -1,5 +1,9 @@
 /** Allocates a task's resources and makes it PENDING, so that the scheduler picks it up. */
 import type { ReadTx } from '#manager/state/store/types';
+import { isActive, observedState } from '#model/base/task-state';
+import { timestampOfMs } from '#model/base/time';
+import { attachmentsOf, isNodeLocal } from '#model/network/network';
+import { statusFor } from '#model/reasons/task';
 import {
   NetworkAttachment,
   type NetworkAttachmentConfig,
@@ -8,10 +12,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { attachmentsOf, isNodeLocal } from '#proto/model/network';
-import { statusFor } from '#proto/model/reasons/task';
-import { isActive, observedState } from '#proto/model/task-state';
-import { timestampOfMs } from '#proto/model/time';
 import type { AddressAllocator, NoAddress } from './address/address-allocator.ts';
 import { isAllocated, unattachableReason } from './endpoint.ts';
 

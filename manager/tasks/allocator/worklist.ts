@@ -3,8 +3,8 @@
  * there may be something to do; the transaction decides from the objects.
  */
 import type { Change, Commit, ReadTx } from '#manager/state/store/types';
+import { isTerminal, observedState } from '#model/base/task-state';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { isTerminal, observedState } from '#proto/model/task-state';
 import { hasSurplus, isAllocated } from './endpoint.ts';
 import { isNetworkAllocated } from './network/allocate.ts';
 

@@ -9,6 +9,7 @@ import { newId } from '#lib/ids';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import { abortable } from '#lib/signal';
 import type { RandomLoopDeps } from '#manager/state/loop/leader-loop';
+import { isTerminal, observedState } from '#model/base/task-state';
 import {
   type AttachNetworkRequest,
   AttachNetworkResponse,
@@ -19,7 +20,6 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { isTerminal, observedState } from '#proto/model/task-state';
 import { attachmentDeadlineMs } from './limits.ts';
 import { planAttachment } from './plan.ts';
 

@@ -5,6 +5,10 @@
 import { ShoalError } from '#lib/errors';
 import { parseIp } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/state/store/types';
+import { taskName } from '#model/base/task-name';
+import { isActive, isTerminal, observedState } from '#model/base/task-state';
+import { validateAliases } from '#model/checks/task';
+import { isLan, isNodeLocal, networkName } from '#model/network/network';
 import {
   Annotations,
   type Network,
@@ -15,10 +19,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { isLan, isNodeLocal, networkName } from '#proto/model/network';
-import { taskName } from '#proto/model/task-name';
-import { isActive, isTerminal, observedState } from '#proto/model/task-state';
-import { validateAliases } from '#proto/model/validate/task';
 import {
   attachmentsPerContainerMax,
   attachmentsPerNodeMax,

@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
+import { FakeTraffic } from '#manager/model/testing/fake-traffic';
 import { type ServiceChange, TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
+import { desiredReplicas } from '#model/scaling/replicas';
 import { createTaskUsage, type TaskUsage } from '#proto/gen/shoal';
 import {
   Annotations,
@@ -12,8 +14,6 @@ import {
   UpdateConfigFailureAction,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
-import { FakeTraffic } from '#proto/model/edge/testing/fake-traffic';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
 import { Autoscaler } from './autoscaler.ts';
 import { nanoCpusOf } from './cpu-meter.ts';
 import { sampleTasksMax } from './measure.ts';

@@ -5,12 +5,12 @@
 import { setMaxListeners } from 'node:events';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { isUpdateOpen } from '#manager/model/open-update';
 import { holdOf } from '#manager/tasks/orchestrator/holds/holds';
+import { deepEqual } from '#model/base/equal';
+import { timestampOfMs } from '#model/base/time';
+import { activeScalePolicy, desiredReplicas } from '#model/scaling/replicas';
 import { AutoscaleStatus, type Service } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { isUpdateOpen } from '#proto/model/scaling/open-update';
-import { activeScalePolicy, desiredReplicas } from '#proto/model/scaling/replicas';
-import { timestampOfMs } from '#proto/model/time';
 import { decide, newTrend, periodMs, type Trend, unknownDemand } from './damping.ts';
 import type { Measurement } from './demand.ts';
 import { type MeasureDeps, Meter, type Subject } from './measure.ts';

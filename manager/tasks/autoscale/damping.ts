@@ -2,8 +2,8 @@
  * Turns a series of measurements into a number of replicas that rises quickly, falls late and does
  * not follow noise. Pure. `npm run bench -- autoscale` compares these settings with others.
  */
-import { withinBounds } from '#proto/model/scaling/replicas';
-import type { ScalePolicy } from '#proto/model/scaling/scale-policy';
+import { withinBounds } from '#model/scaling/replicas';
+import type { ScalePolicy } from '#model/scaling/scale-policy';
 
 /** The time between two measurements. */
 export const periodMs = 5_000;

@@ -1,6 +1,6 @@
 /** Computes how many replicas a measured load needs. Pure. */
-import { silenceText } from '#proto/model/edge/traffic-growth';
-import type { CpuTarget, QueryTarget } from '#proto/model/scaling/scale-policy';
+import { silenceText } from '#manager/model/traffic-growth';
+import type { CpuTarget, QueryTarget } from '#model/scaling/scale-policy';
 import { type Damping, type Demand, defaultDamping, unknownDemand } from './damping.ts';
 
 /** Throttled tasks use slightly less than their limit. */

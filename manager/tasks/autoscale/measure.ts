@@ -1,9 +1,10 @@
 /** Measures the load of autoscaled services: CPU use, requests of routes, and queries. */
+
+import { isServing } from '#manager/model/release-transitions';
+import { Timeline } from '#manager/model/timeline';
+import type { TrafficSource } from '#manager/model/traffic';
+import type { CpuTarget, QueryTarget, ScalePolicy } from '#model/scaling/scale-policy';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { Timeline } from '#proto/model/clocks/timeline';
-import type { TrafficSource } from '#proto/model/edge/traffic';
-import { isServing } from '#proto/model/release/transitions';
-import type { CpuTarget, QueryTarget, ScalePolicy } from '#proto/model/scaling/scale-policy';
 import { type CpuMeterDeps, nanoCpusOf, readUsages, type Usages } from './cpu-meter.ts';
 import {
   combined,

@@ -4,10 +4,10 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { tryParseJson } from '#lib/objects';
 import { readAtMost } from '#lib/read-at-most';
 import type { ReadTx } from '#manager/state/store/types';
-import { loginHeaders } from '#proto/model/secrets/prometheus-login';
-import { read } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
-import { refuseMisspeltIn } from '#proto/model/settings/validate';
+import { read } from '#model/settings/read';
+import { settings } from '#model/settings/table';
+import { refuseMisspeltIn } from '#model/settings/validate';
+import { loginHeaders } from './prometheus-login.ts';
 
 /** One number takes about 150 bytes. */
 const answerBytesMax = 64 * 1024;

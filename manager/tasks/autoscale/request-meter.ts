@@ -1,9 +1,9 @@
 /** Measures how many requests per second the routes of a service get. */
 
 import { msPerSecond } from '#lib/time-units';
-import type { TrafficSource } from '#proto/model/edge/traffic';
-import { endedOf, sumOf } from '#proto/model/edge/traffic-counts';
-import { growthOf, readingOf, type TrafficReading } from '#proto/model/edge/traffic-growth';
+import type { TrafficSource } from '#manager/model/traffic';
+import { growthOf, readingOf, type TrafficReading } from '#manager/model/traffic-growth';
+import { endedOf, sumOf } from '#model/edge/traffic-counts';
 
 /**
  * Nodes report every 2 s, so a window can have one report too many or too few. In one of this length

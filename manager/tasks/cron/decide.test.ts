@@ -2,6 +2,17 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { must } from '#lib/assert';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { scheduleOf } from '#model/schedule/schedule';
+import {
+  finishedJobStatus,
+  isBetweenRuns,
+  newJobStatus,
+  updatedJobStatus,
+  withRun,
+  withSkippedRun,
+} from '#model/schedule/status';
+import { nextIteration } from '#model/service/iteration';
 import {
   Annotations,
   JobStatus,
@@ -11,17 +22,6 @@ import {
   ServiceSpec,
   TaskSpec,
 } from '#proto/gen/swarm';
-import { nextIteration } from '#proto/model/revision/iteration';
-import { scheduleOf } from '#proto/model/schedule/schedule';
-import {
-  finishedJobStatus,
-  isBetweenRuns,
-  newJobStatus,
-  updatedJobStatus,
-  withRun,
-  withSkippedRun,
-} from '#proto/model/schedule/status';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { runs } from '#test/support/runs';
 import { type Decision, decide, missedReason, overlapReason, settleMs } from './decide.ts';
 

@@ -2,10 +2,11 @@
  * Decides whether a scheduled job runs now. Every due time is decided once: the service stores the
  * time up to which that has happened, so a new leader continues where the old one stopped.
  */
+
+import { msOfTimestamp } from '#model/base/time';
+import { scheduleOf } from '#model/schedule/schedule';
+import { decidedUntilMs, isBetweenRuns, nextDueMs } from '#model/schedule/status';
 import type { Service } from '#proto/gen/swarm';
-import { scheduleOf } from '#proto/model/schedule/schedule';
-import { decidedUntilMs, isBetweenRuns, nextDueMs } from '#proto/model/schedule/status';
-import { msOfTimestamp } from '#proto/model/time';
 
 /** Nodes need this long after a change of the leader to report which tasks have ended. */
 export const settleMs = 15_000;

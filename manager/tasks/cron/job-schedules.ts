@@ -5,9 +5,9 @@
 import { isShoalError, type ShoalError } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { type RandomLoopDeps, wakeOn } from '#manager/state/loop/leader-loop';
+import { hasSchedule } from '#model/schedule/schedule';
+import { withRewoundSchedule, withRun, withSkippedRun } from '#model/schedule/status';
 import type { Service } from '#proto/gen/swarm';
-import { hasSchedule } from '#proto/model/schedule/schedule';
-import { withRewoundSchedule, withRun, withSkippedRun } from '#proto/model/schedule/status';
 import { type Decision, decide, lookMs } from './decide.ts';
 
 export class JobSchedules extends ReconcileLoop {

@@ -5,11 +5,11 @@
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
 import { imageTasks } from '#manager/tasks/scheduler/volumes/destination';
+import { imageReferenceText, parseImageReference } from '#model/base/image-reference';
+import { isActive } from '#model/base/task-state';
+import { imagesOf } from '#model/images/signatures';
+import { openOperations, volumeNamesOf } from '#model/volumes/operations';
 import { NodeRole, type Task } from '#proto/gen/swarm';
-import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
-import { imagesOf } from '#proto/model/images/signatures';
-import { isActive } from '#proto/model/task-state';
-import { openOperations, volumeNamesOf } from '#proto/model/volumes/operations';
 
 /** Only the leader knows of it, so the blobs of a spare copy pass through the leader. */
 export interface SpareGrant {

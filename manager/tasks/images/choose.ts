@@ -1,9 +1,10 @@
 /** Decides which of the nodes' images a tag stands for, and which node supplies it. Pure. */
+
+import { type TagTrust, tagTrustOf } from '#model/images/tag-trust';
+import { hostnameOf } from '#model/node/basics';
+import { settings } from '#model/settings/table';
 import type { NodeImage } from '#proto/gen/shoal';
 import { type ImageTag, type Node, NodeRole } from '#proto/gen/swarm';
-import { type TagTrust, tagTrustOf } from '#proto/model/images/tag-trust';
-import { hostnameOf } from '#proto/model/node/basics';
-import { settings } from '#proto/model/settings/table';
 
 /** A node that has an image. */
 export interface Holder {

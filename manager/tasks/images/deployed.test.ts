@@ -5,6 +5,9 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import { putDeployment } from '#manager/state/history/records';
 import { putRevision } from '#manager/state/history/storage';
 import { createTestStore } from '#manager/state/store/testing/test-store';
+import { stackLabel } from '#model/access/roles';
+import { timestampOfMs } from '#model/base/time';
+import { leaseMs } from '#model/updates/deployment';
 import {
   Annotations,
   ContainerSpec,
@@ -16,9 +19,6 @@ import {
   ServiceSpec,
   TaskSpec,
 } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
-import { leaseMs } from '#proto/model/revision/deployment';
-import { timestampOfMs } from '#proto/model/time';
 import { deployedImages, imagesAt, keptNumbers } from './deployed.ts';
 
 const { SUCCEEDED, FAILED } = DeploymentState;

@@ -2,9 +2,9 @@
 import { deployments, isOpenPush, isUnderWay } from '#manager/state/history/records';
 import { serviceRevisions, storedRevisions } from '#manager/state/history/storage';
 import type { ReadTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { imagesOf } from '#model/images/signatures';
 import { type Deployment, DeploymentState, type Resource } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { imagesOf } from '#proto/model/images/signatures';
 
 /** What matters here of a service's revision. */
 export interface Version {

@@ -9,6 +9,22 @@ import { Limiter } from '#lib/limiter';
 import type { Client, Handlers } from '#lib/rpc/types';
 import type { Store } from '#manager/state/store/types';
 import {
+  familiarImageText,
+  imageReferenceText,
+  parseImageReference,
+} from '#model/base/image-reference';
+import {
+  pinnedNameOf,
+  rememberedTags,
+  tagsNamed,
+  unpinnedTagsOf,
+} from '#model/images/remembered-tags';
+import { admittedImages, isImageOf } from '#model/images/signatures';
+import { tagTrustOf } from '#model/images/tag-trust';
+import { runsShoald } from '#model/levels/nodes';
+import { hostnameOf } from '#model/node/basics';
+import { normalImageName } from '#model/updates/lists';
+import {
   type AgentService,
   type FindImageRequest,
   ImageLocation,
@@ -16,22 +32,6 @@ import {
   type LocateImageRequest,
 } from '#proto/gen/shoal';
 import { type ImageTag, type Node, NodeStatusState, type Service } from '#proto/gen/swarm';
-import {
-  familiarImageText,
-  imageReferenceText,
-  parseImageReference,
-} from '#proto/model/image-reference';
-import {
-  pinnedNameOf,
-  rememberedTags,
-  tagsNamed,
-  unpinnedTagsOf,
-} from '#proto/model/images/remembered-tags';
-import { admittedImages, isImageOf } from '#proto/model/images/signatures';
-import { tagTrustOf } from '#proto/model/images/tag-trust';
-import { runsShoald } from '#proto/model/levels/nodes';
-import { hostnameOf } from '#proto/model/node/basics';
-import { normalImageName } from '#proto/model/revision/lists';
 import { authorizeImage, isSpareCopy, type SpareGrant } from './access.ts';
 import {
   awayWarnings,

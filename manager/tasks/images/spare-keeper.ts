@@ -12,12 +12,12 @@ import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { Client } from '#lib/rpc/types';
 import type { Change, Store } from '#manager/state/store/types';
+import { isActive } from '#model/base/task-state';
+import { isBuilt } from '#model/images/built';
+import { pinnedNameOf, rememberedTags } from '#model/images/remembered-tags';
+import { hostnameOf } from '#model/node/basics';
 import { type AgentService, type NodeImage, PullTaskImagesRequest } from '#proto/gen/shoal';
 import { type Node, NodeRole, type Service } from '#proto/gen/swarm';
-import { isBuilt } from '#proto/model/images/built';
-import { pinnedNameOf, rememberedTags } from '#proto/model/images/remembered-tags';
-import { hostnameOf } from '#proto/model/node/basics';
-import { isActive } from '#proto/model/task-state';
 import type { SpareGrant } from './access.ts';
 import { findDeadlineMs, questionsMax } from './limits.ts';
 import {

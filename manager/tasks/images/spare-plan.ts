@@ -1,5 +1,13 @@
 /** Decides which images need a spare copy, and which nodes may hold one. Pure. */
 import { unlessInvalid } from '#lib/errors';
+import { nodeMatches, parseConstraints } from '#model/base/constraint';
+import { isWasm, platformMatches } from '#model/base/platform';
+import { fullImageName, pinnedNameOf } from '#model/images/remembered-tags';
+import { imagesOf } from '#model/images/signatures';
+import { runsShoald } from '#model/levels/nodes';
+import { checkOf, refusalOf } from '#model/node/conditions';
+import { stableSpecOf } from '#model/release/release';
+import { isDrained } from '#model/volumes/drain';
 import type { NodeImage } from '#proto/gen/shoal';
 import {
   type ImageTag,
@@ -8,14 +16,6 @@ import {
   NodeStatusState,
   type Service,
 } from '#proto/gen/swarm';
-import { nodeMatches, parseConstraints } from '#proto/model/constraint';
-import { fullImageName, pinnedNameOf } from '#proto/model/images/remembered-tags';
-import { imagesOf } from '#proto/model/images/signatures';
-import { runsShoald } from '#proto/model/levels/nodes';
-import { checkOf, refusalOf } from '#proto/model/node/conditions';
-import { isWasm, platformMatches } from '#proto/model/platform';
-import { stableSpecOf } from '#proto/model/release/release';
-import { isDrained } from '#proto/model/volumes/drain';
 
 export const copiesMin = 2;
 

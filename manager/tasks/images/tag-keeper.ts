@@ -8,17 +8,12 @@ import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { Client, Handlers } from '#lib/rpc/types';
 import type { Change, ReadTx, Store } from '#manager/state/store/types';
+import { rememberedTags, tagKeyOf, tagsNamed, unpinnedTagsOf } from '#model/images/remembered-tags';
+import { tagTrustOf } from '#model/images/tag-trust';
+import { hostnameOf } from '#model/node/basics';
+import { normalImageName } from '#model/updates/lists';
 import type { AgentService, ImagesService } from '#proto/gen/shoal';
 import type { ImageTag, Node } from '#proto/gen/swarm';
-import {
-  rememberedTags,
-  tagKeyOf,
-  tagsNamed,
-  unpinnedTagsOf,
-} from '#proto/model/images/remembered-tags';
-import { tagTrustOf } from '#proto/model/images/tag-trust';
-import { hostnameOf } from '#proto/model/node/basics';
-import { normalImageName } from '#proto/model/revision/lists';
 import { findDeadlineMs } from './limits.ts';
 import { checkPeriodMs } from './spare-keeper.ts';
 import { answersAboutImages } from './spare-plan.ts';

@@ -1,7 +1,8 @@
 /** Decides which tags the swarm remembers, and when a record speaks for its node. Pure. */
+
+import { tagKeyOf } from '#model/images/remembered-tags';
+import { tagTrustOf } from '#model/images/tag-trust';
 import { ImageTag, type Node } from '#proto/gen/swarm';
-import { tagKeyOf } from '#proto/model/images/remembered-tags';
-import { tagTrustOf } from '#proto/model/images/tag-trust';
 import { findDeadlineMs } from './limits.ts';
 
 /** Every manager stores each image. Tags that services or builds use do not count. */

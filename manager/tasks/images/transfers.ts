@@ -6,8 +6,8 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Client } from '#lib/rpc/types';
 import type { Store } from '#manager/state/store/types';
+import { pinnedNameOf, tagsNamed } from '#model/images/remembered-tags';
 import type { AgentService, FetchImageRequest, ImageChunk } from '#proto/gen/shoal';
-import { pinnedNameOf, tagsNamed } from '#proto/model/images/remembered-tags';
 import { authorizeImage, type SpareGrant } from './access.ts';
 import { callsPerNodeMax, stallMsMax, streamsMax } from './limits.ts';
 

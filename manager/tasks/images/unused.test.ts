@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { unusedQueries, unusedQueryNamesMax } from '#model/images/unused-query';
 import type { ImageNames } from '#proto/gen/shoal';
 import { ContainerSpec, Mount, MountType, Service, ServiceSpec, TaskSpec } from '#proto/gen/swarm';
-import { unusedQueries, unusedQueryNamesMax } from '#proto/model/images/unused-query';
 import { unusedImages } from './unused.ts';
 
 const digestOf = (digit: number): string => `sha256:${String(digit).repeat(64)}`;

@@ -1,10 +1,10 @@
 /** Decides which images of a node the swarm does not need. When in doubt, it needs an image. Pure. */
 import { ShoalError, unlessInvalid } from '#lib/errors';
+import { imageReferenceText, parseImageReference } from '#model/base/image-reference';
+import { imagesOf } from '#model/images/signatures';
+import { nameCountOf, unusedQueryNamesMax } from '#model/images/unused-query';
 import type { ImageNames } from '#proto/gen/shoal';
 import { type ImageTag, type Node, NodeRole, type Service } from '#proto/gen/swarm';
-import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
-import { imagesOf } from '#proto/model/images/signatures';
-import { nameCountOf, unusedQueryNamesMax } from '#proto/model/images/unused-query';
 
 /** All that the services name, in the forms that `ImageNames` has. */
 interface Named {

@@ -3,10 +3,10 @@
  * with the job's settings gets the new data all the same. Pure.
  */
 import type { ReadTx } from '#manager/state/store/types';
+import { isScheduled } from '#model/schedule/status';
+import { isPartOfDeployment, replacedName } from '#model/secrets/data-version';
+import { isJob } from '#model/service/iteration';
 import type { Service, TaskSpec } from '#proto/gen/swarm';
-import { isPartOfDeployment, replacedName } from '#proto/model/revision/data-version';
-import { isJob } from '#proto/model/revision/iteration';
-import { isScheduled } from '#proto/model/schedule/status';
 
 /** A reference to NAME.v1 stays with that version. */
 function newestId(view: ReadTx, kind: 'secret' | 'config', id: string, name: string): string {

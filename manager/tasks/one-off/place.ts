@@ -4,6 +4,13 @@ import { ShoalError } from '#lib/errors';
 import { homeOf, volumesOf } from '#manager/state/places/places';
 import { currentRecord, replicaOf, tasksOf } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
+import { unmetConstraint } from '#model/base/constraint';
+import { compareCreation } from '#model/base/creation-order';
+import { isRunning } from '#model/base/task-state';
+import { runsShoald } from '#model/levels/nodes';
+import { isGlobal, serviceModeOf } from '#model/service/defaults';
+import { sourceKey } from '#model/volumes/mounts';
+import { lastingSources } from '#model/volumes/names';
 import {
   MountType,
   type Node,
@@ -13,13 +20,6 @@ import {
   type Task,
   TaskVolumes,
 } from '#proto/gen/swarm';
-import { compareCreation } from '#proto/model/clocks/creation-order';
-import { unmetConstraint } from '#proto/model/constraint';
-import { runsShoald } from '#proto/model/levels/nodes';
-import { isGlobal, serviceModeOf } from '#proto/model/spec-defaults';
-import { isRunning } from '#proto/model/task-state';
-import { sourceKey } from '#proto/model/volumes/mounts';
-import { lastingSources } from '#proto/model/volumes/names';
 
 /** An empty `nodeId` leaves the choice to the scheduler. */
 export type Place = Pick<Task, 'slot' | 'nodeId' | 'localVolumes'>;

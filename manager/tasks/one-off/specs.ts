@@ -1,5 +1,14 @@
 /** Derives the spec of a one-off task from that of a service or a task. Pure. */
 
+import { stackLabel } from '#model/access/roles';
+import { parseImageReference } from '#model/base/image-reference';
+import { durationOfMs } from '#model/base/time';
+import { noLogDriver } from '#model/logging/log-driver';
+import { attachmentsOf } from '#model/network/network';
+import { checkLabels } from '#model/probes/common';
+import { stopGraceMs } from '#model/service/defaults';
+import { settings } from '#model/settings/table';
+import { entriesOf } from '#model/settings/values';
 import {
   ContainerSpec,
   type CreateOneOffTaskRequest,
@@ -15,15 +24,6 @@ import {
   type Task,
   TaskSpec,
 } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
-import { checkLabels } from '#proto/model/checks';
-import { parseImageReference } from '#proto/model/image-reference';
-import { noLogDriver } from '#proto/model/logging/log-driver';
-import { attachmentsOf } from '#proto/model/network';
-import { settings } from '#proto/model/settings/table';
-import { entriesOf } from '#proto/model/settings/values';
-import { stopGraceMs } from '#proto/model/spec-defaults';
-import { durationOfMs } from '#proto/model/time';
 
 /** A shell ignores the stop signal, and would otherwise outlast its user by the whole grace period. */
 const stopGraceMsMax = 3_000;

@@ -5,13 +5,13 @@
  */
 import { recordChange } from '#manager/state/history/revisions';
 import type { WriteTx } from '#manager/state/store/types';
+import { observedState } from '#model/base/task-state';
+import { msOfTimestamp } from '#model/base/time';
+import { statusFor } from '#model/reasons/task';
 import { ServiceRevisionCause, TaskState } from '#proto/gen/swarm';
-import { withUnaskedLosses } from '#proto/model/findings/unasked';
-import { statusFor } from '#proto/model/reasons/task';
-import { observedState } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
 import type { Change, ServicePatch, Step } from './plan.ts';
 import { hasEnded, isOutOfReach } from './task.ts';
+import { withUnaskedLosses } from './unasked-losses.ts';
 
 /** Writes the step. Returns false and writes nothing if an object that it relies on has changed. */
 export function applyStep(tx: WriteTx, serviceId: string, step: Step): boolean {

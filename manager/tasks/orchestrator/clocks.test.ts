@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { must } from '#lib/assert';
+import { observedState } from '#model/base/task-state';
+import { durationOfMs } from '#model/base/time';
 import {
   Annotations,
   Cluster,
@@ -14,8 +16,6 @@ import {
   UpdateConfig,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
-import { durationOfMs } from '#proto/model/time';
 import { TestCluster } from './testing/test-cluster.ts';
 
 const hourMs = 3_600_000;

@@ -4,6 +4,10 @@
  */
 
 import { assert, must } from '#lib/assert';
+import { timestampOfMs } from '#model/base/time';
+import type { Reason } from '#model/reasons/sentences';
+import { statusFor } from '#model/reasons/task';
+import { dependenciesOf } from '#model/service/depends-on';
 import {
   type Service,
   type Task,
@@ -12,10 +16,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { dependenciesOf } from '#proto/model/depends-on';
-import type { Reason } from '#proto/model/reasons/sentences';
-import { statusFor } from '#proto/model/reasons/task';
-import { timestampOfMs } from '#proto/model/time';
 import { newTask } from './new-task.ts';
 import type { Adoption, Change, Plan, PlanInput, ServicePatch } from './plan.ts';
 import {

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { asInDocker } from '#manager/sources/takeover/holds';
+import { observedState } from '#model/base/task-state';
+import { durationOfMs } from '#model/base/time';
 import {
   NodeStatusState,
   RestartPolicy,
@@ -8,8 +10,6 @@ import {
   type Service,
   TaskState,
 } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
-import { durationOfMs } from '#proto/model/time';
 import { type ServiceChange, TestCluster } from './testing/test-cluster.ts';
 
 const { NONE, ANY, ON_FAILURE } = RestartPolicyRestartCondition;

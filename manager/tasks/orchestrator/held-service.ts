@@ -2,9 +2,10 @@
  * Plans a service that still runs in Docker: it has no live task, whatever its mode. Its tasks are
  * removed as if it were scaled to zero, so after its release no restart policy counts them.
  */
+
+import { isGlobal } from '#model/service/defaults';
+import { isJob, isOfIteration } from '#model/service/iteration';
 import { TaskState } from '#proto/gen/swarm';
-import { isJob, isOfIteration } from '#proto/model/revision/iteration';
-import { isGlobal } from '#proto/model/spec-defaults';
 import { Draft } from './draft.ts';
 import { isCompleted } from './jobs/iteration.ts';
 import type { Plan, PlanInput } from './plan.ts';

@@ -1,7 +1,8 @@
 /** Creates task objects, which carry a copy of the service's spec. */
+
+import { durationOfMs, timestampOfMs } from '#model/base/time';
+import { routePortsOf } from '#model/edge/routes';
 import { Endpoint, type Service, Task, TaskState, TaskStatus } from '#proto/gen/swarm';
-import { routePortsOf } from '#proto/model/edge/routes';
-import { durationOfMs, timestampOfMs } from '#proto/model/time';
 import type { PlanInput } from './plan.ts';
 import type { SlotKey } from './slot.ts';
 import { runState } from './task.ts';

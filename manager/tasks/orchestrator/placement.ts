@@ -3,8 +3,8 @@
  * control API refuses those, so only damaged objects have them.
  */
 import { unlessInvalid } from '#lib/errors';
+import { nodeMatches, parseConstraints } from '#model/base/constraint';
 import type { Node, Placement } from '#proto/gen/swarm';
-import { nodeMatches, parseConstraints } from '#proto/model/constraint';
 
 /** Parses the constraints once, to check many nodes. */
 export function placementCheck(placement: Placement | undefined): (node: Node) => boolean {

@@ -2,8 +2,9 @@
  * A plan for one service: the steps to write and when to plan again. Each step is written
  * completely or not at all, so that no task is retired without its replacement.
  */
+
+import type { Reason } from '#model/reasons/sentences';
 import type { Cluster, Node, Service, Task, TaskDeparture, TaskState } from '#proto/gen/swarm';
-import type { Reason } from '#proto/model/reasons/sentences';
 import type { ServiceLookup } from './depends-on/wait.ts';
 import type { NodeLookup } from './task.ts';
 import type { RunTimes } from './update/run-times.ts';

@@ -4,12 +4,13 @@
  * changes the service is made again with all slots, and so is each plan after a change of the
  * service.
  */
+
+import { observedState } from '#model/base/task-state';
+import { refusalOf } from '#model/node/conditions';
+import { hasReadyCheck } from '#model/probes/ready';
+import { isSideBySide, openRelease } from '#model/release/release';
+import { dependenciesOf } from '#model/service/depends-on';
 import { type Cluster, NodeSpecAvailability, type Service, TaskState } from '#proto/gen/swarm';
-import { dependenciesOf } from '#proto/model/depends-on';
-import { refusalOf } from '#proto/model/node/conditions';
-import { hasReadyCheck } from '#proto/model/ready';
-import { isSideBySide, openRelease } from '#proto/model/release/release';
-import { observedState } from '#proto/model/task-state';
 import { wasReleased } from './depends-on/wait.ts';
 import { Draft } from './draft.ts';
 import type { PlanInput } from './plan.ts';

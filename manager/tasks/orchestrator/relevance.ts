@@ -3,11 +3,11 @@
  * progress of tasks, which does not influence orchestrators.
  */
 import { type Change, type Commit, type ReadTx, slotKey } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { isUnready } from '#model/probes/ready';
+import { isBlockedByOldTask, waitsForNode } from '#model/reasons/task';
 import { type Node, NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { isUnready } from '#proto/model/ready';
-import { isBlockedByOldTask, waitsForNode } from '#proto/model/reasons/task';
-import { isTerminal, observedState } from '#proto/model/task-state';
 import { isActive } from './task.ts';
 
 /** Returns the nodes with a change that may affect their tasks. */

@@ -10,6 +10,7 @@ import {
   type HeldProposer,
 } from '#manager/state/store/testing/test-store';
 import type { Store } from '#manager/state/store/types';
+import { containerIdOf } from '#model/base/container-ids';
 import {
   Annotations,
   ReplicatedService,
@@ -19,7 +20,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { containerIdOf } from '#proto/model/container-ids';
 import { applyStep } from './apply.ts';
 import { tasksPerRoundMax } from './limits.ts';
 import { ServiceLoop } from './service-loop.ts';

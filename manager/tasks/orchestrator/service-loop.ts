@@ -3,14 +3,14 @@
  * the same transaction. Steps that do not fit are checked again and written in the next ones.
  */
 
+import { isUpdateOpen } from '#manager/model/open-update';
 import { LeaderLoop, type Planner, type RandomLoopDeps } from '#manager/state/loop/leader-loop';
 import type { Change, Commit, WriteTx } from '#manager/state/store/types';
+import { waitsForNode } from '#model/reasons/task';
+import { isRebalancing } from '#model/scaling/rebalance';
+import { desiredReplicas } from '#model/scaling/replicas';
+import { type ServiceMode, serviceModeOf } from '#model/service/defaults';
 import type { Service } from '#proto/gen/swarm';
-import { waitsForNode } from '#proto/model/reasons/task';
-import { isUpdateOpen } from '#proto/model/scaling/open-update';
-import { isRebalancing } from '#proto/model/scaling/rebalance';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
-import { type ServiceMode, serviceModeOf } from '#proto/model/spec-defaults';
 import { applyStep } from './apply.ts';
 import { Dependents } from './depends-on/dependents.ts';
 import { tasksPerRoundMax } from './limits.ts';

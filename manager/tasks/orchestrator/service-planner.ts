@@ -2,10 +2,10 @@
 
 import type { Random } from '#lib/random';
 import { type ReadTx, slotKey } from '#manager/state/store/types';
+import { newTaskId } from '#model/base/container-ids';
+import type { ServiceMode } from '#model/service/defaults';
 import type { Timestamp } from '#proto/gen/google';
 import type { Node, Service, Task } from '#proto/gen/swarm';
-import { newTaskId } from '#proto/model/container-ids';
-import type { ServiceMode } from '#proto/model/spec-defaults';
 import { planGlobal } from './global/plan.ts';
 import { planServiceInDocker } from './held-service.ts';
 import { planGlobalJob } from './jobs/global-job.ts';

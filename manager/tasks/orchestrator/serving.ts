@@ -2,14 +2,15 @@
  * A task that fails its ready check gets connections only while its service has no ready task. So a
  * check that fails everywhere, perhaps because it is wrong, does not take the service down.
  */
+
+import { isServing } from '#manager/model/release-transitions';
 import { contentKeyOf } from '#manager/state/store/store';
 import type { ReadTx } from '#manager/state/store/types';
+import { isDown } from '#model/node/basics';
+import { isPassedOver, primaryIdOf } from '#model/probes/primary';
+import { isUnready } from '#model/probes/ready';
+import { isStandby } from '#model/release/release';
 import type { Service, Task } from '#proto/gen/swarm';
-import { isDown } from '#proto/model/node/basics';
-import { isPassedOver, primaryIdOf } from '#proto/model/primary';
-import { isUnready } from '#proto/model/ready';
-import { isStandby } from '#proto/model/release/release';
-import { isServing } from '#proto/model/release/transitions';
 
 /** By service id. Each unready task asks, and the search reads all tasks of its service. */
 const known = new WeakMap<object, Map<string, boolean>>();

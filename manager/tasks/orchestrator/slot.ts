@@ -2,9 +2,10 @@
  * A slot is one replica over time: the tasks with this number (replicated services) or on this node
  * (global services), oldest first. Only an update, a move or a drain has two active tasks in a slot.
  */
+
+import { compareCreation } from '#model/base/creation-order';
+import { msOfTimestamp } from '#model/base/time';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { compareCreation } from '#proto/model/clocks/creation-order';
-import { msOfTimestamp } from '#proto/model/time';
 import { createdAtMs, isActive } from './task.ts';
 
 /** Identifies a slot: by a number from 1 in replicated services, by the node in global ones. */

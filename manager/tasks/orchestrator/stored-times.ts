@@ -3,11 +3,11 @@
  * of them with `nowMs`. A stored time that a plan reads must be translated here.
  */
 import type { Clock } from '#lib/clock';
+import { Timeline } from '#manager/model/timeline';
 import type { Commit, ReadTx } from '#manager/state/store/types';
+import { correctedCreations } from '#model/base/creation-order';
 import type { Timestamp } from '#proto/gen/google';
 import type { Node, Service, Task } from '#proto/gen/swarm';
-import { correctedCreations } from '#proto/model/clocks/creation-order';
-import { Timeline } from '#proto/model/clocks/timeline';
 import { RunTimes } from './update/run-times.ts';
 
 type WithTime<K extends string> = { readonly [key in K]: Timestamp | undefined };

@@ -4,16 +4,16 @@
  * `clocks/stored-times.ts` has translated them for a plan.
  */
 
+import { isTerminal, observedState } from '#model/base/task-state';
+import { msOfTimestamp } from '#model/base/time';
+import { isDown, isLost } from '#model/node/basics';
+import { handsOverPrimaries } from '#model/node/reboot';
+import { stopGraceMs } from '#model/service/defaults';
+import { isJob } from '#model/service/iteration';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
+import { awaitsMove, awaitsSuccessor, isDrained, isOnNode } from '#model/volumes/drain';
 import { type Node, type Service, type Task, TaskState } from '#proto/gen/swarm';
-import { isDown, isLost } from '#proto/model/node/basics';
-import { handsOverPrimaries } from '#proto/model/node/reboot';
-import { isJob } from '#proto/model/revision/iteration';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
-import { stopGraceMs } from '#proto/model/spec-defaults';
-import { isTerminal, observedState } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
-import { awaitsMove, awaitsSuccessor, isDrained, isOnNode } from '#proto/model/volumes/drain';
 import { machineStopMsMax, machineStopSlackMs } from './limits.ts';
 
 export type NodeLookup = (nodeId: string) => Node | undefined;

@@ -5,10 +5,10 @@
 
 import type { Planner } from '#manager/state/loop/leader-loop';
 import type { Commit, ReadTx, Store, WriteTx } from '#manager/state/store/types';
+import { runsToItsEnd } from '#model/service/one-off';
+import { volumeNamesOf, volumeOperations } from '#model/volumes/operations';
+import { volumeUsers } from '#model/volumes/users';
 import { type Task, VolumeOperationPhase } from '#proto/gen/swarm';
-import { runsToItsEnd } from '#proto/model/one-off';
-import { volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
-import { volumeUsers } from '#proto/model/volumes/users';
 import { isActive } from './task.ts';
 
 export class VolumeStops implements Planner {

@@ -1,10 +1,10 @@
 /** Decides from the figures of a step whether the canary passes, fails or needs more time. Pure. */
 
+import { silenceText } from '#manager/model/traffic-growth';
 import type { QueryAnswer } from '#manager/tasks/autoscale/queries';
+import type { TrafficCounts } from '#model/edge/traffic-counts';
+import type { ReleasePolicy } from '#model/release/release';
 import { type ReleaseFigures, ReleaseVerdict, ReleaseVerdictResult } from '#proto/gen/swarm';
-import type { TrafficCounts } from '#proto/model/edge/traffic-counts';
-import { silenceText } from '#proto/model/edge/traffic-growth';
-import type { ReleasePolicy } from '#proto/model/release/release';
 import { isBeyondChance } from './evidence.ts';
 import { exceeds, isProven, type Rate, rateText } from './rates.ts';
 import { symptomsOf } from './symptoms.ts';

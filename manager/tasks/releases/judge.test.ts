@@ -4,7 +4,9 @@ import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { serviceSpec } from '#manager/control/testing/fixture';
+import { FakeTraffic } from '#manager/model/testing/fake-traffic';
 import { createTestStore } from '#manager/state/store/testing/test-store';
+import { timestampOfMs } from '#model/base/time';
 import {
   Annotations,
   Cluster,
@@ -15,8 +17,6 @@ import {
   ReleaseVerdictResult,
   Service,
 } from '#proto/gen/swarm';
-import { FakeTraffic } from '#proto/model/edge/testing/fake-traffic';
-import { timestampOfMs } from '#proto/model/time';
 import { Judge, lookPeriodMs } from './judge.ts';
 
 const { UNDECIDED, PASSING, FAILED } = ReleaseVerdictResult;

@@ -5,7 +5,12 @@
 import { setMaxListeners } from 'node:events';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import type { TrafficSource } from '#manager/model/traffic';
 import { Queries, type QueriesDeps, type QueryAnswer } from '#manager/tasks/autoscale/queries';
+import { deepEqual } from '#model/base/equal';
+import { msOfTimestamp } from '#model/base/time';
+import { hasRoutes } from '#model/edge/routes';
+import { isSideBySide, type ReleasePolicy, releasePolicyOf } from '#model/release/release';
 import {
   type ReleaseStatus,
   ReleaseStatusState,
@@ -13,11 +18,6 @@ import {
   ReleaseVerdictResult,
   type Service,
 } from '#proto/gen/swarm';
-import { hasRoutes } from '#proto/model/edge/routes';
-import type { TrafficSource } from '#proto/model/edge/traffic';
-import { deepEqual } from '#proto/model/equal';
-import { isSideBySide, type ReleasePolicy, releasePolicyOf } from '#proto/model/release/release';
-import { msOfTimestamp } from '#proto/model/time';
 import { verdictOf } from './compare.ts';
 import { counted, newTally, type Tally } from './tally.ts';
 

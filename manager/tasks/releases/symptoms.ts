@@ -2,7 +2,7 @@
  * Compares what users notice apart from errors: requests without an answer, and answers with
  * status 3xx or 4xx. Good applications have all of these, so only a clear excess counts. Pure.
  */
-import type { TrafficCounts } from '#proto/model/edge/traffic-counts';
+import type { TrafficCounts } from '#model/edge/traffic-counts';
 import { exceeds, isProven, type Rate, rateText } from './rates.ts';
 import { baselineOf, type Tally } from './tally.ts';
 

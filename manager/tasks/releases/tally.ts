@@ -1,14 +1,14 @@
 /** Adds up the requests of both sides of a release during one step. Pure. */
 
-import type { TrafficTotal } from '#proto/model/edge/traffic';
+import type { TrafficTotal } from '#manager/model/traffic';
+import { growthOf, readingOf, type TrafficReading } from '#manager/model/traffic-growth';
 import {
   endedOf,
   followedBy,
   noCounts,
   sumOf,
   type TrafficCounts,
-} from '#proto/model/edge/traffic-counts';
-import { growthOf, readingOf, type TrafficReading } from '#proto/model/edge/traffic-growth';
+} from '#model/edge/traffic-counts';
 
 /** The canary's latency is sampled in batches of at least this many requests. */
 const batchRequestsMin = 10;

@@ -1,6 +1,7 @@
 /** The scheduler's decision about one task. */
+
+import type { Reason } from '#model/reasons/sentences';
 import { type GenericResource, type Task, TaskState } from '#proto/gen/swarm';
-import type { Reason } from '#proto/model/reasons/sentences';
 import { assignGenericResources } from './generic-resources.ts';
 import type { NodeInfo } from './node-info.ts';
 import type { NodeSet } from './node-set.ts';

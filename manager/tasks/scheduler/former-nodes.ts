@@ -3,8 +3,8 @@
  * That node has its bind-mounted files, its host port, and perhaps the only copy of its image.
  */
 import { type ReadTx, slotKey } from '#manager/state/store/types';
+import { takeoverGroups } from '#model/takeover/records';
 import { type TakeoverPlace, type Task, TaskState } from '#proto/gen/swarm';
-import { takeoverGroups } from '#proto/model/takeover';
 import { assign, type Decision } from './decision.ts';
 import type { NodeSet } from './node-set.ts';
 import type { Pipeline } from './pipeline.ts';

@@ -5,12 +5,12 @@
 
 import { replicaFolders } from '#manager/state/places/folders';
 import type { Change, Commit, ReadTx } from '#manager/state/store/types';
+import { hasFailed } from '#model/base/task-state';
+import { settings } from '#model/settings/table';
+import { volumeOperations } from '#model/volumes/operations';
+import { replicaVolumes } from '#model/volumes/replica-volumes';
+import { trackedVolumes } from '#model/volumes/tracked';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
-import { settings } from '#proto/model/settings/table';
-import { hasFailed } from '#proto/model/task-state';
-import { volumeOperations } from '#proto/model/volumes/operations';
-import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { NodeSet } from './node-set.ts';
 import { revisionOf } from './plan.ts';
 

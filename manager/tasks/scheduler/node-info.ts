@@ -4,6 +4,7 @@
  */
 
 import { addCount } from '#lib/collections';
+import { isActive } from '#model/node/occupancy';
 import {
   type GenericResource,
   type Node,
@@ -11,7 +12,6 @@ import {
   type Resources,
   type Task,
 } from '#proto/gen/swarm';
-import { isActive } from '#proto/model/node/occupancy';
 import { SwarmFacts } from './swarm-facts.ts';
 
 /** A node with `failuresMax` failures within `failureWindowMs` comes last. SwarmKit's values. */

@@ -4,8 +4,8 @@
  */
 
 import { SetMap } from '#lib/collections';
+import { occupies } from '#model/node/occupancy';
 import type { Node, Task } from '#proto/gen/swarm';
-import { occupies } from '#proto/model/node/occupancy';
 import { NodeInfo } from './node-info.ts';
 import { SwarmFacts } from './swarm-facts.ts';
 import { VolumeIndex } from './volumes/volume-index.ts';

@@ -3,8 +3,8 @@
  * an old task looks as busy as that of another replica, and two replicas can end on one node.
  */
 import { type ReadTx, slotKey } from '#manager/state/store/types';
+import { isActive } from '#model/node/occupancy';
 import type { Task } from '#proto/gen/swarm';
-import { isActive } from '#proto/model/node/occupancy';
 import type { NodeSet } from './node-set.ts';
 
 /** Returns the ids of the tasks that have the slot of this one, and another revision. */

@@ -4,9 +4,9 @@
  */
 
 import { addCount } from '#lib/collections';
+import type { Reason } from '#model/reasons/sentences';
+import type { BlockedVolumes } from '#model/volumes/blocked';
 import type { Task } from '#proto/gen/swarm';
-import type { Reason } from '#proto/model/reasons/sentences';
-import type { BlockedVolumes } from '#proto/model/volumes/holds';
 import {
   carriedFilesFilter,
   encryptionFilter,

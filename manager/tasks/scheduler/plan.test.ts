@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import * as fc from 'fast-check';
+import { sentenceOf } from '#model/reasons/sentences';
 import {
   ContainerSpec,
   Driver,
@@ -19,7 +20,6 @@ import {
   TaskSpec,
   TaskState,
 } from '#proto/gen/swarm';
-import { sentenceOf } from '#proto/model/reasons/sentences';
 import type { Decision } from './decision.ts';
 import type { NodeSet } from './node-set.ts';
 import { planSchedule } from './plan.ts';

@@ -5,12 +5,12 @@
  */
 
 import { type Homes, noHomes } from '#manager/state/places/homes';
+import { isRouted } from '#model/edge/routes';
+import { neededBy, policyObjection } from '#model/host-access/policy';
+import type { Permission } from '#model/settings/table';
+import { localDataOf, staysTogether } from '#model/volumes/local-data';
+import { nodeBoundSources } from '#model/volumes/node-bound';
 import type { Task } from '#proto/gen/swarm';
-import { isRouted } from '#proto/model/edge/routes';
-import { neededBy, policyObjection } from '#proto/model/host-access/policy';
-import type { Permission } from '#proto/model/settings/table';
-import { localDataOf, staysTogether } from '#proto/model/volumes/local-data';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { Group } from './candidates.ts';
 import { assign, type Decision } from './decision.ts';
 import { type FormerNodes, planByFormerNodes } from './former-nodes.ts';

@@ -3,9 +3,10 @@
  * takes them all. Tasks with many volumes or with templates in their names cost a thousand times
  * as much to plan as others.
  */
+
+import { stepsOfNames, templateContextOf } from '#model/templates/expand';
+import { nodeBoundSources } from '#model/volumes/node-bound';
 import type { Task, TaskSpec } from '#proto/gen/swarm';
-import { stepsOfNames, templateContextOf } from '#proto/model/template';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 
 /** In steps of a template. A plain task counts as one; a round takes about 30 ms. */
 export const roundStepsMax = 30_000;

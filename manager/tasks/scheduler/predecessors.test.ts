@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { statusFor } from '#model/reasons/task';
 import {
   GenericResource,
   type Node,
@@ -8,7 +9,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { statusFor } from '#proto/model/reasons/task';
 import { planSchedule } from './plan.ts';
 import { makeNode, makeSet, makeTask, type TaskInit } from './testing/objects.ts';
 

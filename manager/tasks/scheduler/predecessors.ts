@@ -4,10 +4,10 @@
  */
 
 import type { Homes } from '#manager/state/places/homes';
+import { isActive } from '#model/node/occupancy';
+import type { Reason } from '#model/reasons/sentences';
+import { reasonOf } from '#model/reasons/task';
 import { NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
-import { isActive } from '#proto/model/node/occupancy';
-import type { Reason } from '#proto/model/reasons/sentences';
-import { reasonOf } from '#proto/model/reasons/task';
 import type { Decision } from './decision.ts';
 import { NodeInfo } from './node-info.ts';
 import type { NodeSet } from './node-set.ts';

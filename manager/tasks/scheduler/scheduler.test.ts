@@ -3,6 +3,7 @@ import { describe, test } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { createHeldStore, createTestStore } from '#manager/state/store/testing/test-store';
+import { ownLevel } from '#model/levels/table';
 import {
   Cluster,
   ClusterSpec,
@@ -23,7 +24,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
 import { Scheduler } from './scheduler.ts';
 
 function setUp() {

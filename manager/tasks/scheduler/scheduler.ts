@@ -14,6 +14,14 @@ import { mayStay, readHomes } from '#manager/state/places/homes';
 import { VolumeKeeper } from '#manager/state/places/keeper';
 import { claimVolumes } from '#manager/state/places/records';
 import type { Commit, ReadTx, Store, WriteTx } from '#manager/state/store/types';
+import { unmetConstraint } from '#model/base/constraint';
+import { deepEqual } from '#model/base/equal';
+import { timestampOfMs } from '#model/base/time';
+import { allowedIn, neededBy, policyObjection } from '#model/host-access/policy';
+import { occupies } from '#model/node/occupancy';
+import { statusFor } from '#model/reasons/task';
+import { isRehearsal } from '#model/rebuild/record';
+import { BlockedVolumes } from '#model/volumes/blocked';
 import {
   type Node,
   NodeSpecAvailability,
@@ -22,14 +30,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { unmetConstraint } from '#proto/model/constraint';
-import { deepEqual } from '#proto/model/equal';
-import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
-import { occupies } from '#proto/model/node/occupancy';
-import { statusFor } from '#proto/model/reasons/task';
-import { isRehearsal } from '#proto/model/rebuild';
-import { timestampOfMs } from '#proto/model/time';
-import { BlockedVolumes } from '#proto/model/volumes/holds';
 import type { Decision } from './decision.ts';
 import { resourceFilter } from './filters/resource.ts';
 import { blockedName } from './filters/volume-hold.ts';

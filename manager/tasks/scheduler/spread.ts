@@ -4,8 +4,8 @@
  * tasks of the service that still has a suitable node.
  */
 
+import { actualValue, isLabelKey } from '#model/base/constraint';
 import type { PlacementPreference } from '#proto/gen/swarm';
-import { actualValue, isLabelKey } from '#proto/model/constraint';
 import { Candidates, type Group } from './candidates.ts';
 import type { NodeInfo } from './node-info.ts';
 import type { NodeSet } from './node-set.ts';

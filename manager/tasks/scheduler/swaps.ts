@@ -3,9 +3,9 @@
  * new task needs the room of another one's old task, so none is prepared until an old task stops.
  */
 import type { Homes } from '#manager/state/places/homes';
+import { isActive } from '#model/node/occupancy';
+import type { Reason } from '#model/reasons/sentences';
 import { NodeStatusState, type Task } from '#proto/gen/swarm';
-import { isActive } from '#proto/model/node/occupancy';
-import type { Reason } from '#proto/model/reasons/sentences';
 import { assignGenericResources } from './generic-resources.ts';
 import { NodeInfo } from './node-info.ts';
 import type { NodeSet } from './node-set.ts';

@@ -5,6 +5,9 @@ import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/state/store/testing/test-store';
+import { ownLevel } from '#model/levels/table';
+import { findingOf } from '#model/node/conditions';
+import { closedPaths } from '#model/reasons/lacks';
 import {
   Annotations,
   Cluster,
@@ -16,9 +19,6 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { findingOf } from '#proto/model/node/conditions';
-import { closedPaths } from '#proto/model/reasons/lacks';
 import type { NodeSet } from './node-set.ts';
 import { Pipeline } from './pipeline.ts';
 import { Scheduler } from './scheduler.ts';

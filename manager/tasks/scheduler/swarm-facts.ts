@@ -1,16 +1,12 @@
 /** What filters need to know about the whole swarm. All nodes of a set share one instance. */
 import { isPublicAddress } from '#lib/ip/public-address';
 import type { ReadTx } from '#manager/state/store/types';
+import { noRules, rulesOf } from '#model/images/signatures';
+import { publicTrafficOf, tunnelAddressOf, whyPathsAreClosed } from '#model/network/public-traffic';
+import { isDown } from '#model/node/basics';
+import { refusalOf } from '#model/node/conditions';
+import type { SignatureRules } from '#model/settings/types/signatures';
 import { type Cluster, type Node, NodeSpecAvailability } from '#proto/gen/swarm';
-import type { SignatureRules } from '#proto/model/images/signature-label';
-import { noRules, rulesOf } from '#proto/model/images/signatures';
-import {
-  publicTrafficOf,
-  tunnelAddressOf,
-  whyPathsAreClosed,
-} from '#proto/model/mesh/public-traffic';
-import { isDown } from '#proto/model/node/basics';
-import { refusalOf } from '#proto/model/node/conditions';
 
 /** A node that is not ready, and not down either, is one or the other soon. */
 function takesTasks(node: Node): boolean {

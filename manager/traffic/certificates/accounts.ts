@@ -4,10 +4,10 @@ import { type Account, AcmeClient, type AcmeClientDeps } from '#lib/acme/client'
 import { Limiter } from '#lib/limiter';
 import { sha256Hex } from '#lib/sha256';
 import { generateKey, privateKeyOf } from '#lib/tls/keys';
+import type { AcmeSettings } from '#manager/model/acme-settings';
 import type { Store } from '#manager/state/store/types';
+import { acmeAccounts } from '#model/edge/certificates';
 import { AcmeAccount } from '#proto/gen/swarm';
-import type { AcmeSettings } from '#proto/model/edge/acme-settings';
-import { acmeAccounts } from '#proto/model/edge/certificates';
 
 /** Other hosts get the answer to a refused registration for this long, without asking again. */
 const refusalKeptMs = 60_000;

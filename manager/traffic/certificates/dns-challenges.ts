@@ -7,11 +7,11 @@ import { newId } from '#lib/ids';
 import { poll } from '#lib/poll';
 import type { Random } from '#lib/random';
 import { abortable } from '#lib/signal';
+import type { AcmeSettings } from '#manager/model/acme-settings';
 import type { ReadTx } from '#manager/state/store/types';
+import { secretNamed } from '#model/secrets/named';
 import type { DnsChallenge } from '#proto/gen/swarm';
-import { readDnsSecret } from '#proto/model/edge/acme-secret';
-import type { AcmeSettings } from '#proto/model/edge/acme-settings';
-import { secretNamed } from '#proto/model/secrets/named';
+import { readDnsSecret } from './acme-secret.ts';
 
 const aliasesMax = 8;
 /** The random label is no longer than `_acme-challenge`, so it fits into the longest name. */

@@ -9,10 +9,10 @@ import { chainProblem, isKeyOf } from '#lib/tls/verify';
 import { judgeRoots } from '#manager/health/problems/certificates';
 import { judgeDashboard } from '#manager/health/problems/edge';
 import { servingStateOf } from '#manager/traffic/edge/updates';
+import { hostCertificates, routeAuthorityOf } from '#model/edge/certificates';
+import { usersKeyOf } from '#model/edge/users';
 import { HostCertificateIssuer } from '#proto/gen/swarm';
-import { hostCertificates, routeAuthorityOf } from '#proto/model/edge/certificates';
-import { renewRouteAuthority } from '#proto/model/edge/route-authority';
-import { usersKeyOf } from '#proto/model/edge/users';
+import { renewRouteAuthority } from './route-authority.ts';
 import { setAcme, setRoutes, setSecret, setTopic, World } from './testing/world.ts';
 
 const dayMs = 86_400_000;

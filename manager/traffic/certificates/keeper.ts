@@ -10,18 +10,18 @@ import { issueLeaf } from '#lib/tls/certificate';
 import { generateKeys } from '#lib/tls/keys';
 import type { Planner } from '#manager/state/loop/leader-loop';
 import type { Change, Commit, ReadTx, Store, WriteTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { certifiedHosts, dashboardIn } from '#model/dashboard/site';
+import { certificateOf, hostCertificates, routeAuthorityOf } from '#model/edge/certificates';
+import { optionsOf } from '#model/edge/options';
+import { certificateSecretOf, hasRoutes, routedHosts } from '#model/edge/routes';
+import { secretCertificate } from '#model/edge/secret-certificate';
+import { servicesThatWait } from '#model/edge/waits';
 import { type HostCertificate, HostCertificateIssuer } from '#proto/gen/swarm';
-import { certifiedHosts, dashboardIn } from '#proto/model/dashboard/site';
-import { certificateOf, hostCertificates, routeAuthorityOf } from '#proto/model/edge/certificates';
-import { optionsOf } from '#proto/model/edge/options';
-import { ensureRouteAuthority } from '#proto/model/edge/route-authority';
-import { certificateSecretOf, hasRoutes, routedHosts } from '#proto/model/edge/routes';
-import { secretCertificate } from '#proto/model/edge/secret-certificate';
-import { servicesThatWait } from '#proto/model/edge/waits';
-import { deepEqual } from '#proto/model/equal';
 import { mayEndWait, planMove } from './moves.ts';
 import { type HostPlan, planRouted, planUnrouted, withBundle } from './plan.ts';
 import { acmeIn } from './records.ts';
+import { ensureRouteAuthority } from './route-authority.ts';
 
 const validMs = 90 * 86_400_000;
 /** Certificates are valid from a little earlier, for clients whose clocks are behind. */

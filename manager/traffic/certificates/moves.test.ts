@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { serverCertificate } from '#lib/tls/testing/server-certificate';
+import { whyRouteWaits } from '#manager/traffic/edge/wait-reasons';
+import { deepEqual } from '#model/base/equal';
+import { routePortsOf } from '#model/edge/routes';
 import { Annotations, Service, ServiceSpec, Task, TaskState, TaskStatus } from '#proto/gen/swarm';
-import { routePortsOf } from '#proto/model/edge/routes';
-import { whyRouteWaits } from '#proto/model/edge/wait-reasons';
-import { deepEqual } from '#proto/model/equal';
 import { otherServer, setAcme, setSecret, World } from './testing/world.ts';
 
 const fallback = { 'shoal.route.fallback': 'true' };

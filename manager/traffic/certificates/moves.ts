@@ -1,10 +1,10 @@
 /** Decides which routes of a host take over from the fallback. One that has done so stays. Pure. */
 import type { Change, ReadTx } from '#manager/state/store/types';
+import { hostObstacle, routeObstacle } from '#manager/traffic/edge/wait-reasons';
+import { hostCertificates } from '#model/edge/certificates';
+import { isRouted, routingOf } from '#model/edge/routes';
+import { isHostWaiting, isRouteWaiting, routesOfHost } from '#model/edge/waits';
 import type { HostMove } from '#proto/gen/swarm';
-import { hostCertificates } from '#proto/model/edge/certificates';
-import { isRouted, routingOf } from '#proto/model/edge/routes';
-import { hostObstacle, routeObstacle } from '#proto/model/edge/wait-reasons';
-import { isHostWaiting, isRouteWaiting, routesOfHost } from '#proto/model/edge/waits';
 import type { HostPlan } from './plan.ts';
 
 /** `view` still has the host's former record. */

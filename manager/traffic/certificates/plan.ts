@@ -3,15 +3,11 @@
  * certificate of the swarm or from a secret, and whether one is to be ordered.
  */
 import type { Bundle } from '#lib/tls/bundle';
+import { type AcmeSettings, isPrivateName, isPublicAuthority } from '#manager/model/acme-settings';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { missingIssuerText } from '#model/edge/secret-certificate';
+import { isWildcard } from '#model/settings/types/route';
 import { AcmeProgress, HostCertificate, HostCertificateIssuer } from '#proto/gen/swarm';
-import {
-  type AcmeSettings,
-  isPrivateName,
-  isPublicAuthority,
-} from '#proto/model/edge/acme-settings';
-import { isWildcard } from '#proto/model/edge/route';
-import { missingIssuerText } from '#proto/model/edge/secret-certificate';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 
 const { ACME, SECRET } = HostCertificateIssuer;
 /** Authorities limit the certificates for a name, and a removed stack is often deployed again. */

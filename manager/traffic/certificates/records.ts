@@ -1,7 +1,8 @@
 /** Reads the stored settings with which certificates are ordered. */
+
+import { type AcmeSettings, acmeSettingsOf } from '#manager/model/acme-settings';
 import type { ReadTx } from '#manager/state/store/types';
-import { type AcmeSettings, acmeSettingsOf } from '#proto/model/edge/acme-settings';
-import { secretNamed } from '#proto/model/secrets/named';
+import { secretNamed } from '#model/secrets/named';
 
 /** The digest also changes with a new version of the secret for DNS. */
 export function acmeIn(view: ReadTx): { acme: AcmeSettings | undefined; digest: string } {

@@ -4,8 +4,8 @@ import type { RenewalAdvice } from '#lib/acme/client';
 import { backoffMs } from '#lib/backoff';
 import type { ShoalError } from '#lib/errors';
 import type { Bundle } from '#lib/tls/bundle';
+import { msOfTimestamp, rfc3339, timestampOfMs } from '#model/base/time';
 import { AcmeProgress, type HostCertificate, HostCertificateIssuer } from '#proto/gen/swarm';
-import { msOfTimestamp, rfc3339, timestampOfMs } from '#proto/model/time';
 import { renewalMsOf, withBundle } from './plan.ts';
 
 const minuteMs = 60_000;

@@ -1,12 +1,12 @@
 /** Finds why a route answers 503 whatever its own tasks do. Pure. */
 import type { ReadTx } from '#manager/state/store/types';
+import { isFallback } from '#model/edge/fallback';
+import { loginRouteOf } from '#model/edge/login-route';
+import { optionsOf } from '#model/edge/options';
+import { portFor, type ServiceRoute } from '#model/edge/routes';
+import { usersIn } from '#model/edge/users';
+import { secretNamed } from '#model/secrets/named';
 import type { Service } from '#proto/gen/swarm';
-import { isFallback } from '#proto/model/edge/fallback';
-import { loginRouteOf } from '#proto/model/edge/login-route';
-import { optionsOf } from '#proto/model/edge/options';
-import { portFor, type ServiceRoute } from '#proto/model/edge/routes';
-import { usersIn } from '#proto/model/edge/users';
-import { secretNamed } from '#proto/model/secrets/named';
 import { isReady } from './readiness.ts';
 
 export interface Closure {

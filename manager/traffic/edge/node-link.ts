@@ -3,8 +3,8 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import type { Client, Sender } from '#lib/rpc/types';
 import { Wakeup } from '#lib/signal';
 import { printable } from '#lib/text/printable';
+import { routeProblemsMax } from '#model/edge/report-limits';
 import type { AgentService, BackendFault, EdgeReport, EdgeUpdate } from '#proto/gen/shoal';
-import { routeProblemsMax } from '#proto/model/edge/report-limits';
 import { problemLengthMax } from './limits.ts';
 import type { EdgeState } from './updates.ts';
 

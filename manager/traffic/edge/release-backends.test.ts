@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ReleaseCluster } from '#manager/tasks/orchestrator/release/testing/release-cluster';
-import type { Labels } from '#proto/model/settings/table';
+import type { Labels } from '#model/settings/table';
 import { listRoutes } from './route-status.ts';
 
 test('listRoutes: a release holds → the desired backends are those that get traffic', async () => {

@@ -1,5 +1,5 @@
 /** Remembers how the requests of each route have ended, for the list of problems. */
-import { endedOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
+import { endedOf, type TrafficCounts } from '#model/edge/traffic-counts';
 import { bucketMs, errorShareMax, historyMs } from './limits.ts';
 
 /** The requests that ended within `bucketMs`, also those that found no task. */

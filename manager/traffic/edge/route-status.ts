@@ -1,8 +1,20 @@
 /** Lists the routes with their backends, certificates and traffic, and names their problems. Pure. */
 
+import type { TrafficSource } from '#manager/model/traffic';
 import { versionOf } from '#manager/state/store/store';
 import type { ReadTx } from '#manager/state/store/types';
 import { holdOf } from '#manager/tasks/orchestrator/holds/holds';
+import { stackOf } from '#model/access/roles';
+import { hasFailed, isActive, observedState, taskStateText } from '#model/base/task-state';
+import { certificateProblemOf, certificateStatusOf } from '#model/edge/certificates';
+import { isFallback } from '#model/edge/fallback';
+import { lagText } from '#model/edge/lag-text';
+import { optionNamesIn } from '#model/edge/option-labels';
+import { portFor, routesOf, routingOf, type ServiceRoute } from '#model/edge/routes';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { isOfKind, problemRecords } from '#model/problems/open';
+import { canaryCount, isSideBySide, isStandby } from '#model/release/release';
+import { settings } from '#model/settings/table';
 import type { BackendFault } from '#proto/gen/shoal';
 import {
   type EdgeNodeStatus,
@@ -14,25 +26,13 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { certificateProblemOf, certificateStatusOf } from '#proto/model/edge/certificates';
-import { isFallback } from '#proto/model/edge/fallback';
-import { lagText } from '#proto/model/edge/lag-text';
-import { optionNamesIn } from '#proto/model/edge/option-labels';
-import { portFor, routesOf, routingOf, type ServiceRoute } from '#proto/model/edge/routes';
-import type { TrafficSource } from '#proto/model/edge/traffic';
-import { whyRouteWaits } from '#proto/model/edge/wait-reasons';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { isOfKind, problemRecords } from '#proto/model/problems';
-import { canaryCount, isSideBySide, isStandby } from '#proto/model/release/release';
-import { settings } from '#proto/model/settings/table';
-import { hasFailed, isActive, observedState, taskStateText } from '#proto/model/task-state';
 import { closureOf } from './closed-routes.ts';
 import type { NodeEdgeStatus } from './node-link.ts';
 import type { Lag } from './protections/keeper.ts';
 import { listed } from './publication.ts';
 import { isReady, servingNodes } from './readiness.ts';
 import type { Period } from './route-history.ts';
+import { whyRouteWaits } from './wait-reasons.ts';
 
 /** What only the leader knows. */
 export interface EdgeObservations extends Pick<TrafficSource, 'recentOf' | 'silentNodes'> {

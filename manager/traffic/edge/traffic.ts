@@ -1,18 +1,18 @@
 /** Sums up the requests that the nodes report. It is not replicated: a new leader starts at zero. */
 
 import type { Clock } from '#lib/clock';
+import type { TrafficSource, TrafficTotal } from '#manager/model/traffic';
 import type { ReadTx } from '#manager/state/store/types';
-import type { EdgeTraffic } from '#proto/gen/shoal';
-import { trafficEntriesMax } from '#proto/model/edge/report-limits';
-import { routesOf } from '#proto/model/edge/routes';
-import type { TrafficSource, TrafficTotal } from '#proto/model/edge/traffic';
+import { trafficEntriesMax } from '#model/edge/report-limits';
+import { routesOf } from '#model/edge/routes';
 import {
   endedOf,
   followedBy,
   noCounts,
   sumOf,
   type TrafficCounts,
-} from '#proto/model/edge/traffic-counts';
+} from '#model/edge/traffic-counts';
+import type { EdgeTraffic } from '#proto/gen/shoal';
 import {
   bucketMs,
   latencyMsMax,

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { noKeys, withUpdate } from '#agent/edge/keys';
+import { ownLevel } from '#model/levels/table';
 import { EdgeUpdate } from '#proto/gen/shoal';
 import {
   Annotations,
@@ -10,7 +11,6 @@ import {
   NodeSpec,
   NodeSpecAvailability,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
 import { updateBytesMax } from './limits.ts';
 import { type EdgeState, notServing, stateFor, updatesBetween } from './updates.ts';
 

@@ -1,15 +1,15 @@
 /** Decides what the edge of a node should have, and which updates bring it there. Pure. */
 
 import type { ReadTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { certifiedHosts } from '#model/dashboard/site';
+import { certificateOf } from '#model/edge/certificates';
+import { edgeSettingsOf, isLeavingEdge, servesRoutes } from '#model/edge/edge-settings';
+import { routedHosts } from '#model/edge/routes';
+import { usersKeyOf } from '#model/edge/users';
+import { isHostWaiting } from '#model/edge/waits';
 import { type EdgeCertificate, EdgeSettings, EdgeUpdate } from '#proto/gen/shoal';
 import type { Cluster, Node } from '#proto/gen/swarm';
-import { certifiedHosts } from '#proto/model/dashboard/site';
-import { certificateOf } from '#proto/model/edge/certificates';
-import { edgeSettingsOf, isLeavingEdge, servesRoutes } from '#proto/model/edge/edge-settings';
-import { routedHosts } from '#proto/model/edge/routes';
-import { usersKeyOf } from '#proto/model/edge/users';
-import { isHostWaiting } from '#proto/model/edge/waits';
-import { deepEqual } from '#proto/model/equal';
 import { updateBytesMax } from './limits.ts';
 
 export interface EdgeState {

@@ -1,15 +1,10 @@
 /** Decides what the nodes' faults mean for the floating address. Pure. */
 import type { ReadTx } from '#manager/state/store/types';
+import { heartbeatSettingMs } from '#model/cluster/heartbeat';
+import { isLeavingEdge } from '#model/edge/edge-settings';
+import { addressRankOf, type Floating, floatingOf, floatingReportOf } from '#model/edge/floating';
+import { isDown } from '#model/node/basics';
 import type { Node, NodeFitness } from '#proto/gen/swarm';
-import { isLeavingEdge } from '#proto/model/edge/edge-settings';
-import {
-  addressRankOf,
-  type Floating,
-  floatingOf,
-  floatingReportOf,
-} from '#proto/model/edge/floating';
-import { heartbeatSettingMs } from '#proto/model/heartbeat';
-import { isDown } from '#proto/model/node/basics';
 import type { Sights } from '../network-tables/sight.ts';
 import { lookMs, type Streaks } from './streaks.ts';
 

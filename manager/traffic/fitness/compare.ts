@@ -1,10 +1,11 @@
 /** Finds the faults that some nodes have at this moment, and others do not. Pure. */
+
+import { isServing } from '#manager/model/release-transitions';
 import type { ReadTx } from '#manager/state/store/types';
+import { hasStalledDisk, lacksOf } from '#model/node/conditions';
+import { allFaults, type Fault, faultsOf } from '#model/node/fitness';
 import type { EdgePorts } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
-import { hasStalledDisk, lacksOf } from '#proto/model/node/conditions';
-import { allFaults, type Fault, faultsOf } from '#proto/model/node/fitness';
-import { isServing } from '#proto/model/release/transitions';
 import { isOnGateway } from '../network-tables/entries.ts';
 import type { Sights } from '../network-tables/sight.ts';
 import { Links } from './links.ts';

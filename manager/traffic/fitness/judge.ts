@@ -3,16 +3,10 @@
  * instead of time, so that a leader which has stalled confirms nothing with old reports. Pure.
  */
 import type { ReadTx } from '#manager/state/store/types';
+import { hasProxy, isLeavingEdge } from '#model/edge/edge-settings';
+import { isDown } from '#model/node/basics';
+import { allFaults, type Fault, faultsOf, handicapOf, leavingHandicap } from '#model/node/fitness';
 import { type Node, NodeFitness } from '#proto/gen/swarm';
-import { hasProxy, isLeavingEdge } from '#proto/model/edge/edge-settings';
-import { isDown } from '#proto/model/node/basics';
-import {
-  allFaults,
-  type Fault,
-  faultsOf,
-  handicapOf,
-  leavingHandicap,
-} from '#proto/model/node/fitness';
 import { servingNodes } from '../edge/readiness.ts';
 import type { Sights } from '../network-tables/sight.ts';
 import { addressParts, splitKeys } from './address.ts';

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { oldestLevel } from '#model/levels/table';
+import { nodeCondition } from '#model/node/conditions';
 import { EdgePorts } from '#proto/gen/shoal';
 import {
   NetworkAttachment,
@@ -10,8 +12,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { oldestLevel } from '#proto/model/levels/table';
-import { nodeCondition } from '#proto/model/node/conditions';
 import { Scene } from './testing/scene.ts';
 
 const stalled = { conditions: [nodeCondition({ type: 'disk-stalled' })] };

@@ -13,8 +13,8 @@ import {
 } from '#manager/state/loop/leader-loop';
 import type { Raft } from '#manager/state/raft/types';
 import type { Change } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
 import { NodeFitness } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
 import type { Sights } from '../network-tables/sight.ts';
 import { judgeFitness } from './judge.ts';
 import { lookMs, type Streaks } from './streaks.ts';

@@ -1,9 +1,9 @@
 /** Finds a manager that should lead, because it has better links or a faster disk than the leader. Pure. */
 import type { HandoverCause, MemberStatus, RaftStatus } from '#manager/state/raft/types';
 import type { ReadTx } from '#manager/state/store/types';
+import { isTooOld } from '#model/levels/nodes';
+import { hasSlowDisk, hasStalledDisk } from '#model/node/conditions';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
-import { isTooOld } from '#proto/model/levels/nodes';
-import { hasSlowDisk, hasStalledDisk } from '#proto/model/node/conditions';
 import type { Sights } from '../network-tables/sight.ts';
 
 type Status = Pick<RaftStatus, 'raftId' | 'members' | 'commit' | 'isOutrun'>;

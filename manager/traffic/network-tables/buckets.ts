@@ -1,5 +1,5 @@
 /** The rows of a table by bucket, to answer the digests of a node without a look at all rows. */
-import { NetworkTable, TablePatch } from '#proto/gen/shoal';
+
 import {
   bucketOf,
   bucketsMax,
@@ -7,7 +7,8 @@ import {
   keyOfRow,
   type TableRow,
   toggleRow,
-} from '#proto/model/table-digests';
+} from '#model/network/table-digests';
+import { NetworkTable, TablePatch } from '#proto/gen/shoal';
 import { patchesKeptMax } from './limits.ts';
 
 export class Buckets {

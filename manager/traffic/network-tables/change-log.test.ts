@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { sum } from '#lib/collections';
+import { changeTable, rowsOfChange } from '#model/network/table-rows';
 import {
   EndpointState,
   NetworkTable,
@@ -11,7 +12,6 @@ import {
   TableNode,
   TableService,
 } from '#proto/gen/shoal';
-import { changeTable, rowsOfChange } from '#proto/model/table-rows';
 import { runs } from '#test/support/runs';
 import { ChangeLog } from './change-log.ts';
 import { changesKeptMax } from './limits.ts';

@@ -4,8 +4,8 @@
  * so that all streams share them and their encodings.
  */
 import { sum } from '#lib/collections';
+import { endpointKey, nodeKey, rowsOfChange, serviceKey } from '#model/network/table-rows';
 import { EndpointState, TableChange, type TableEndpoint } from '#proto/gen/shoal';
-import { endpointKey, nodeKey, rowsOfChange, serviceKey } from '#proto/model/table-rows';
 import { changesKeptMax, changesKeptPerRow } from './limits.ts';
 
 const blockSizes = [64, 16, 4];

@@ -8,8 +8,8 @@
  */
 import type { ReadTx } from '#manager/state/store/types';
 import { networksOf, stopsOfDatabase, usersOf } from '#manager/tasks/orchestrator/holds/holds';
+import { isRunning } from '#model/base/task-state';
 import type { Service, Task } from '#proto/gen/swarm';
-import { isRunning } from '#proto/model/task-state';
 import { databaseDeadlinesMs } from './limits.ts';
 
 interface Stop {

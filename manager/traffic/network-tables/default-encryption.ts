@@ -5,9 +5,9 @@
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { type LeaderLoopDeps, wakeOn } from '#manager/state/loop/leader-loop';
 import type { ReadTx } from '#manager/state/store/types';
+import { olderManagers } from '#model/checks/levels/managers';
+import { publicPathEnds, tunnelAddressOf } from '#model/network/public-traffic';
 import type { Cluster } from '#proto/gen/swarm';
-import { olderManagers } from '#proto/model/levels/managers';
-import { publicPathEnds, tunnelAddressOf } from '#proto/model/mesh/public-traffic';
 
 /** Undefined if the cluster stays as it is. */
 function withDefaultEncryption(view: ReadTx): Cluster | undefined {

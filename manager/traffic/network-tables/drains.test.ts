@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { replacedDrainMs } from '#model/edge/drain';
 import { NodeStatusState, TaskState } from '#proto/gen/swarm';
-import { replacedDrainMs } from '#proto/model/edge/drain';
 import { drainDeadlineMs } from './limits.ts';
 import { openAgent, withCluster } from './testing/small-cluster.ts';
 import type { FakeAgent, TablesBench } from './testing/tables-bench.ts';

@@ -5,7 +5,7 @@
  */
 
 import { SetMap } from '#lib/collections';
-import { replacedDrainMs } from '#proto/model/edge/drain';
+import { replacedDrainMs } from '#model/edge/drain';
 import type { DrainChange } from './tables.ts';
 
 interface Drain {

@@ -7,6 +7,35 @@ import { unlessInvalid } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
 import { holdOf } from '#manager/tasks/orchestrator/holds/holds';
 import { yieldsToOthers } from '#manager/tasks/orchestrator/serving';
+import { hostnameBytesMax } from '#model/base/limits';
+import { taskName } from '#model/base/task-name';
+import { isActive, isTerminal, observedState } from '#model/base/task-state';
+import { hasProxy, servesRoutes } from '#model/edge/edge-settings';
+import { floatingRowOf } from '#model/edge/floating';
+import { drainMsOf, isRouted, servedRoutesOf } from '#model/edge/routes';
+import { isRouteWaiting } from '#model/edge/waits';
+import { runsShoald } from '#model/levels/nodes';
+import { hasAffinity } from '#model/network/affinity';
+import { composeNamesOf } from '#model/network/compose-names';
+import { gatewayAddress6Of } from '#model/network/gateway-ipv6';
+import {
+  attachmentsOf,
+  isEncrypted,
+  isLan,
+  isMesh,
+  isNodeLocal,
+  isTaskAlias,
+  taskAliases,
+  vniOf,
+} from '#model/network/network';
+import { isEncryptedAt, tunnelAddressOf } from '#model/network/public-traffic';
+import { isDown } from '#model/node/basics';
+import { isAvoided } from '#model/node/fitness';
+import { isPassedOver, primaryIdOf } from '#model/probes/primary';
+import { isRehearsal } from '#model/rebuild/record';
+import { isCanary, isStandby, openRelease, tableReleaseOf } from '#model/release/release';
+import { specInForce } from '#model/service/depends-on';
+import { expandNames, templateContextOf } from '#model/templates/expand';
 import {
   EndpointRole,
   EndpointState,
@@ -27,35 +56,6 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { composeNamesOf } from '#proto/model/compose-names';
-import { specInForce } from '#proto/model/depends-on';
-import { hasProxy, servesRoutes } from '#proto/model/edge/edge-settings';
-import { floatingRowOf } from '#proto/model/edge/floating';
-import { drainMsOf, isRouted, servedRoutesOf } from '#proto/model/edge/routes';
-import { isRouteWaiting } from '#proto/model/edge/waits';
-import { runsShoald } from '#proto/model/levels/nodes';
-import { hostnameBytesMax } from '#proto/model/limits';
-import { hasAffinity } from '#proto/model/mesh/affinity';
-import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
-import { isEncryptedAt, tunnelAddressOf } from '#proto/model/mesh/public-traffic';
-import {
-  attachmentsOf,
-  isEncrypted,
-  isLan,
-  isMesh,
-  isNodeLocal,
-  isTaskAlias,
-  taskAliases,
-  vniOf,
-} from '#proto/model/network';
-import { isDown } from '#proto/model/node/basics';
-import { isAvoided } from '#proto/model/node/fitness';
-import { isPassedOver, primaryIdOf } from '#proto/model/primary';
-import { isRehearsal } from '#proto/model/rebuild';
-import { isCanary, isStandby, openRelease, tableReleaseOf } from '#proto/model/release/release';
-import { taskName } from '#proto/model/task-name';
-import { isActive, isTerminal, observedState } from '#proto/model/task-state';
-import { expandNames, templateContextOf } from '#proto/model/template';
 import { fateOf } from './lost-tasks.ts';
 import type { NodeReports } from './node-reports.ts';
 import { mayServe } from './primary/choose.ts';

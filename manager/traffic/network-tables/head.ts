@@ -2,10 +2,10 @@
 import { addCount } from '#lib/collections';
 import { formatIpBlock, parseIpBlock } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/state/store/types';
+import { mtuMinIpv6 } from '#model/base/limits';
+import { isEncrypted, isLan, networkName, requestedMtuOf, vniOf } from '#model/network/network';
 import type { NetworkTable, TableNode } from '#proto/gen/shoal';
 import type { Network } from '#proto/gen/swarm';
-import { mtuMinIpv6 } from '#proto/model/limits';
-import { isEncrypted, isLan, networkName, requestedMtuOf, vniOf } from '#proto/model/network';
 import { isGateway } from './entries.ts';
 import {
   defaultUnderlayMtu,

@@ -5,8 +5,8 @@
  */
 import { addCount } from '#lib/collections';
 import type { ReadTx } from '#manager/state/store/types';
+import { requestedMtuOf } from '#model/network/network';
 import type { NetworkTable } from '#proto/gen/shoal';
-import { requestedMtuOf } from '#proto/model/network';
 import { defaultUnderlayMtu, overheadEncrypted, overheadIpv4, overheadIpv6 } from './limits.ts';
 
 export interface Inherited {

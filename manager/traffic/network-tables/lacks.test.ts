@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nullLogger } from '#lib/log';
-import { describeLacks } from '#proto/model/node/conditions';
-import { missingFeature } from '#proto/model/reasons/lacks';
+import { describeLacks } from '#model/node/conditions';
+import { missingFeature } from '#model/reasons/lacks';
 import { withCluster } from './testing/small-cluster.ts';
 import { FakeAgent } from './testing/tables-bench.ts';
 

@@ -1,10 +1,10 @@
 /** Tells what has become of a task whose node is down. Pure. */
 import { type ReadTx, slotKey } from '#manager/state/store/types';
+import { compareCreation } from '#model/base/creation-order';
+import { isActive, isTerminal, observedState } from '#model/base/task-state';
+import { isCanary, isSideBySide } from '#model/release/release';
+import { hasLocalData } from '#model/volumes/folders';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { compareCreation } from '#proto/model/clocks/creation-order';
-import { isCanary, isSideBySide } from '#proto/model/release/release';
-import { isActive, isTerminal, observedState } from '#proto/model/task-state';
-import { hasLocalData } from '#proto/model/volumes/folders';
 
 /**
  * - `awaited`: the task runs on if its node returns.

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { must } from '#lib/assert';
 import { settle } from '#lib/testing/fake-clock';
+import { stackLabel } from '#model/access/roles';
 import { EndpointState } from '#proto/gen/shoal';
 import {
   Annotations,
@@ -16,7 +17,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
 import { openAgent, withCluster } from './testing/small-cluster.ts';
 
 const { ENDPOINT_READY } = EndpointState;

@@ -14,6 +14,11 @@ import type { CallContext, Handlers } from '#lib/rpc/types';
 import type { MachineProbe } from '#manager/nodes/dispatcher/machine-answers';
 import { LeaderLoop, type LeaderLoopDeps } from '#manager/state/loop/leader-loop';
 import { type Commit, slotKey } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { replaces, requestsDrainMs } from '#model/edge/drain';
+import { isDown } from '#model/node/basics';
+import { lacksOf } from '#model/node/conditions';
+import { isKernelCode } from '#model/reasons/kernel-features';
 import {
   type NetworkTable,
   type NetworkTablesService,
@@ -25,11 +30,6 @@ import {
   type WatchTablesRequest,
 } from '#proto/gen/shoal';
 import { NodeStatusState } from '#proto/gen/swarm';
-import { replaces, requestsDrainMs } from '#proto/model/edge/drain';
-import { deepEqual } from '#proto/model/equal';
-import { isDown } from '#proto/model/node/basics';
-import { lacksOf } from '#proto/model/node/conditions';
-import { isKernelCode } from '#proto/model/reasons/kernel-features';
 import { type DrainProgress, Drains, type DrainTerms } from './drains.ts';
 import { inheritanceOf } from './inheritance.ts';
 import {

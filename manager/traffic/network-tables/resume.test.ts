@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { applyMessage, withoutPatches } from '#agent/tables/apply';
 import { must } from '#lib/assert';
+import { digestsOf } from '#model/network/table-digests';
 import {
   NetworkTable,
   TableEndpoint,
@@ -11,7 +12,6 @@ import {
   TablesMessage,
 } from '#proto/gen/shoal';
 import { TaskState } from '#proto/gen/swarm';
-import { digestsOf } from '#proto/model/table-digests';
 import { runs } from '#test/support/runs';
 import { Buckets } from './buckets.ts';
 import { sharedTablesService } from './shared-encoding.ts';

@@ -1,11 +1,11 @@
 /** The options of a service's routes, as the gateway table has them. */
 import type { ReadTx } from '#manager/state/store/types';
+import { isFallback } from '#model/edge/fallback';
+import { guardedKey, isGuarded, optionsOf } from '#model/edge/options';
+import { passwordDigest, passwordSalt } from '#model/edge/password-digest';
+import { usersIn, usersKeyOf } from '#model/edge/users';
 import type { RouteOptions } from '#proto/gen/shoal';
 import type { Service, Task } from '#proto/gen/swarm';
-import { isFallback } from '#proto/model/edge/fallback';
-import { guardedKey, isGuarded, optionsOf } from '#proto/model/edge/options';
-import { passwordDigest, passwordSalt } from '#proto/model/edge/password-digest';
-import { usersIn, usersKeyOf } from '#proto/model/edge/users';
 
 export function tableOptionsOf(view: ReadTx, { id, spec }: Service): RouteOptions | undefined {
   const { options, usersSecret } = optionsOf(spec) ?? {};

@@ -3,7 +3,10 @@ import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { seededRandom } from '#lib/random';
 import { recordChange } from '#manager/state/history/revisions';
+import { ensureRouteAuthority } from '#manager/traffic/certificates/route-authority';
 import { servingStateOf } from '#manager/traffic/edge/updates';
+import { hostCertificates } from '#model/edge/certificates';
+import type { Labels } from '#model/settings/table';
 import { EndpointState, type TableEndpoint, TableRoute, type TableService } from '#proto/gen/shoal';
 import {
   Annotations,
@@ -21,9 +24,6 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { hostCertificates } from '#proto/model/edge/certificates';
-import { ensureRouteAuthority } from '#proto/model/edge/route-authority';
-import type { Labels } from '#proto/model/settings/table';
 import { messagePace } from './limits.ts';
 import { openAgent, withCluster } from './testing/small-cluster.ts';
 import type { FakeAgent, TablesBench } from './testing/tables-bench.ts';

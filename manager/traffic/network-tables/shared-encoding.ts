@@ -2,8 +2,9 @@
  * Encodes each table and each change once, however many nodes get it. In protobuf, the
  * concatenation of messages is their merge, so a message can be put together from such parts.
  */
+
+import { headOfTable, rowsOfTable } from '#model/network/table-rows';
 import { NetworkTable, NetworkTablesService, TablesMessage } from '#proto/gen/shoal';
-import { headOfTable, rowsOfTable } from '#proto/model/table-rows';
 import { tableRowsPerMessageMax } from './limits.ts';
 
 /** The tag of `TablesMessage.tables`. */

@@ -4,10 +4,10 @@
  */
 import type { Clock, Timer } from '#lib/clock';
 import { type MachineProbe, machineAnswers } from '#manager/nodes/dispatcher/machine-answers';
+import { msOfTimestamp } from '#model/base/time';
+import { replacedDrainMs } from '#model/edge/drain';
+import { isDown } from '#model/node/basics';
 import type { Node } from '#proto/gen/swarm';
-import { replacedDrainMs } from '#proto/model/edge/drain';
-import { isDown } from '#proto/model/node/basics';
-import { msOfTimestamp } from '#proto/model/time';
 
 export interface StalledNodesDeps extends MachineProbe {
   readonly clock: Clock;

@@ -5,6 +5,9 @@
 
 import { addCount } from '#lib/collections';
 import type { ReadTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { servedServices } from '#model/network/served-services';
+import type { TableRow } from '#model/network/table-digests';
 import {
   NetworkTable,
   TableChange,
@@ -14,9 +17,6 @@ import {
   type TableService,
 } from '#proto/gen/shoal';
 import type { Network } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { servedServices } from '#proto/model/mesh/served-services';
-import type { TableRow } from '#proto/model/table-digests';
 import { Buckets } from './buckets.ts';
 import { ChangeLog } from './change-log.ts';
 import { endpointOf, isGateway, isOnGateway, nodeOf, serviceOf } from './entries.ts';

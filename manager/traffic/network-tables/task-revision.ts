@@ -1,8 +1,8 @@
 /** Finds the number that `service history` has for the spec of a task. */
 import { listRevisions } from '#manager/state/history/revisions';
 import type { ReadTx } from '#manager/state/store/types';
+import { isCanary, isDiscarded, openRelease } from '#model/release/release';
 import { type Service, ServiceRevisionCause, type Task } from '#proto/gen/swarm';
-import { isCanary, isDiscarded, openRelease } from '#proto/model/release/release';
 
 interface Numbered {
   readonly number: number;

@@ -1,8 +1,8 @@
 /** Finds the unready tasks whose rows change because of other tasks. */
 import type { ReadTx } from '#manager/state/store/types';
 import { hasReadyTask } from '#manager/tasks/orchestrator/serving';
+import { isUnready } from '#model/probes/ready';
 import type { Task } from '#proto/gen/swarm';
-import { isUnready } from '#proto/model/ready';
 
 export class UnreadyTasks {
   /** For each service with unready tasks: whether it had a ready one at the last look. */

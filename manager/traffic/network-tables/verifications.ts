@@ -11,13 +11,13 @@ import type { Client } from '#lib/rpc/types';
 import { withEither } from '#lib/signal';
 import { msPerSecond } from '#lib/time-units';
 import type { Store } from '#manager/state/store/types';
+import { isLost } from '#model/node/basics';
 import {
   type AgentService,
   NodeVerification,
   type TableNode,
   type VerifyNetworksResponse,
 } from '#proto/gen/shoal';
-import { isLost } from '#proto/model/node/basics';
 import { verificationsMax, verifyCallsMax, verifyDeadlineMs } from './limits.ts';
 import { type NodeReports, truncated } from './node-reports.ts';
 import type { Table } from './table.ts';

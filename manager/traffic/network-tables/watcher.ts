@@ -5,6 +5,7 @@
 import type { Clock } from '#lib/clock';
 import { Pacer } from '#lib/pacer';
 import type { StreamWaiter } from '#lib/rpc/stream-waiter';
+import { rowsOfChange, rowsOfTable } from '#model/network/table-rows';
 import {
   type NetworkTable,
   type TableChange,
@@ -12,7 +13,6 @@ import {
   TablesMessage,
   type WatchTablesRequest,
 } from '#proto/gen/shoal';
-import { rowsOfChange, rowsOfTable } from '#proto/model/table-rows';
 import { messageCostMs, messagePace, rowsPerMessageMax, tableRowsPerMessageMax } from './limits.ts';
 import type { CheckState } from './primary/results.ts';
 import type { Sight } from './sight.ts';

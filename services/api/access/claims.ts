@@ -3,7 +3,7 @@
  * or without a name. The listeners on the network do not pass through here, and ignore the header.
  */
 import type { IncomingHttpHeaders } from 'node:http';
-import { claimHeader, claimingActor } from '#proto/model/events/actor';
+import { claimHeader, claimingActor } from '#model/events/actor';
 import type { Match, Route } from '../http/router.ts';
 import type { RouteDeps } from '../routes/deps.ts';
 

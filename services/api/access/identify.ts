@@ -1,15 +1,15 @@
 /** Decides who a client is, from its certificate and the users that the swarm has now. */
 import { explain } from '#lib/errors';
-import { Principal, UserSpec } from '#proto/gen/swarm';
-import { type Caller, type CertifiedLogin, callerOf } from '#proto/model/access/callers';
-import { validateUserSpec } from '#proto/model/access/roles';
+import { type Caller, type CertifiedLogin, callerOf } from '#model/access/callers';
+import { validateUserSpec } from '#model/access/roles';
 import {
   authorityIn,
   findUserResource,
   type UserView,
   userOf,
   userUnit,
-} from '#proto/model/access/users';
+} from '#model/access/users';
+import { Principal, UserSpec } from '#proto/gen/swarm';
 
 /** A certificate whose key the client has proved to have. Its content is not trusted yet. */
 export interface ClientCertificate {

@@ -1,7 +1,7 @@
 /** The error for a request beyond the rights of its user. */
 import { ShoalError } from '#lib/errors';
+import { roleText } from '#model/access/roles';
 import type { UserSpec } from '#proto/gen/swarm';
-import { roleText } from '#proto/model/access/roles';
 
 export function refusal(user: UserSpec, action: string, reason: string): ShoalError {
   const message = `user ${user.name} (${roleText(user)}) may not ${action}: ${reason}`;

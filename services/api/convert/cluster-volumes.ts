@@ -1,4 +1,7 @@
 /** The volumes of all nodes as the API shows them, with their backups and open operations. */
+
+import { rfc3339 } from '#model/base/time';
+import { isOpen } from '#model/volumes/operations';
 import {
   type DiscardedVolume,
   type Node,
@@ -6,8 +9,6 @@ import {
   type VolumeBackupStatus,
   type VolumeOperationStatus,
 } from '#proto/gen/swarm';
-import { rfc3339 } from '#proto/model/time';
-import { isOpen } from '#proto/model/volumes/operations';
 import { ifSet } from './meta.ts';
 import { backupStateText, ownerStateText } from './storage.ts';
 import { operationJson } from './volume-operations.ts';

@@ -3,6 +3,10 @@
  * are write-only: they are accepted but never shown.
  */
 
+import { expectedTlsInfo } from '#model/cluster/tls-info';
+import { defaultTunnelPort } from '#model/network/tunnel-ports';
+import { defaultTaskHistoryLimit } from '#model/service/defaults';
+import { plainLabels } from '#model/settings/spelling';
 import {
   CAConfig,
   type Cluster,
@@ -15,10 +19,6 @@ import {
   RaftConfig,
   TaskDefaults,
 } from '#proto/gen/swarm';
-import { defaultTunnelPort } from '#proto/model/mesh/tunnel-ports';
-import { plainLabels } from '#proto/model/settings/spelling';
-import { defaultTaskHistoryLimit } from '#proto/model/spec-defaults';
-import { expectedTlsInfo } from '#proto/model/tls-info';
 import { ifSet, metaJson } from './meta.ts';
 import { tlsInfo } from './node.ts';
 import { readerOf } from './reader.ts';

@@ -5,7 +5,7 @@ import type { BridgeStatus } from '#machine/containers/standalone/on-bridges';
 import type { StandaloneRecord, WantedNetwork } from '#machine/containers/standalone/types';
 import { withPrefixes } from '#machine/network/bridge/endpoints';
 import type { ContainerInfo } from '#machine/runtime/types';
-import { hardwareAddress } from '#proto/model/network';
+import { hardwareAddress } from '#model/network/network';
 import type { AgentStatus } from '../backend.ts';
 
 type NetworkStatus = AgentStatus['network'];

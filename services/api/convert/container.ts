@@ -6,9 +6,9 @@ import { humanDuration } from '#lib/text/human-duration';
 import { isRestarting } from '#machine/containers/standalone/next-step';
 import type { ImageInfo } from '#machine/images/types';
 import type { ContainerInfo, ContainerRequest, ContainerState } from '#machine/runtime/types';
+import { parseRfc3339, zeroTimeText } from '#model/base/time';
+import { plainRuntime } from '#model/service/runtimes';
 import type { ContainerSpec } from '#proto/gen/swarm';
-import { plainRuntime } from '#proto/model/runtimes';
-import { parseRfc3339, zeroTimeText } from '#proto/model/time';
 import type { AgentStatus } from '../backend.ts';
 import { bindsOf, mountsJson } from './container-mounts.ts';
 import {

@@ -1,8 +1,9 @@
 /** The JSON of a deployment's record. */
+
+import { rfc3339 } from '#model/base/time';
+import { invalid } from '#model/base/validate';
+import { deploymentPhases, deploymentStates } from '#model/updates/deployment';
 import type { Deployment, DeploymentPhase, DeploymentState } from '#proto/gen/swarm';
-import { deploymentPhases, deploymentStates } from '#proto/model/revision/deployment';
-import { rfc3339 } from '#proto/model/time';
-import { invalid } from '#proto/model/validate/common';
 import { ifSet } from './meta.ts';
 
 /** By the number of `Deployment.Ending`. */

@@ -2,6 +2,11 @@
  * Shows tasks and services as Docker's clients expect them. These clients take a service for finished
  * when the tasks that should run do run, and know nothing of the states that Shoal adds in between.
  */
+
+import { isRunning, observedState, taskStateText } from '#model/base/task-state';
+import { hasPrimaryCheck, primaryIdOf } from '#model/probes/primary';
+import { isUnready } from '#model/probes/ready';
+import { isStandby } from '#model/release/release';
 import {
   ReleaseStatusState,
   type Service,
@@ -11,10 +16,6 @@ import {
   TaskStatus,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { hasPrimaryCheck, primaryIdOf } from '#proto/model/primary';
-import { isUnready } from '#proto/model/ready';
-import { isStandby } from '#proto/model/release/release';
-import { isRunning, observedState, taskStateText } from '#proto/model/task-state';
 import { releaseRoleOf } from './release.ts';
 import { taskJson } from './task.ts';
 

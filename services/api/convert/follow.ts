@@ -1,7 +1,8 @@
 /** How a service follows the tag of its image. Docker's API has none of these fields. */
+
+import { rfc3339 } from '#model/base/time';
+import { followPolicyOf, followStatusOf } from '#model/images/follow';
 import type { Service, ServiceSpec } from '#proto/gen/swarm';
-import { followPolicyOf, followStatusOf } from '#proto/model/images/follow';
-import { rfc3339 } from '#proto/model/time';
 import { ifSet } from './meta.ts';
 
 export function followJson(service: Service) {

@@ -1,5 +1,8 @@
 /** Revisions and explanations as the API shows them. */
 
+import { rfc3339 } from '#model/base/time';
+import { updateStateText } from '#model/events/state-texts';
+import { isBuilt } from '#model/images/built';
 import {
   ServiceRevisionCause as Cause,
   type DeploymentMark,
@@ -9,9 +12,6 @@ import {
   type ServiceRevision,
   type ServiceSpec,
 } from '#proto/gen/swarm';
-import { updateStateText } from '#proto/model/events/state-texts';
-import { isBuilt } from '#proto/model/images/built';
-import { rfc3339 } from '#proto/model/time';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type FieldChangeJson, serviceChanges } from '#services/service-spec/changes';
 import { ifSet } from './meta.ts';

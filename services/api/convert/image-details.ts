@@ -1,6 +1,6 @@
 /** The details of one image, for `docker image inspect` and `docker history`. */
 import type { ImageInfo } from '#machine/images/types';
-import { parseRfc3339, zeroTimeText } from '#proto/model/time';
+import { parseRfc3339, zeroTimeText } from '#model/base/time';
 import type { NamedImage } from './image.ts';
 import { healthcheckJson, keySet, listOrNull } from './run/inspect-config.ts';
 

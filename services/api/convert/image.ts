@@ -7,8 +7,8 @@ import {
   type ImageReference,
   imageReferenceText,
   parseImageReference,
-} from '#proto/model/image-reference';
-import { parseRfc3339 } from '#proto/model/time';
+} from '#model/base/image-reference';
+import { parseRfc3339 } from '#model/base/time';
 
 /** Undefined if the text is not an image name, such as an id. */
 export function imageReferenceOf(name: string): ImageReference | undefined {

@@ -1,7 +1,8 @@
 /** The fields that all objects of the cluster share: id, version and times. */
+
+import { rfc3339 } from '#model/base/time';
 import type { Timestamp } from '#proto/gen/google';
 import type { Meta } from '#proto/gen/swarm';
-import { rfc3339 } from '#proto/model/time';
 
 export function metaJson(meta: Meta | undefined) {
   return {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import * as fc from 'fast-check';
+import { timestampOfMs } from '#model/base/time';
 import {
   Annotations,
   Driver,
@@ -10,7 +11,6 @@ import {
   Network,
   NetworkSpec,
 } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
 import { networkJson } from './network.ts';
 import { networkSpec } from './spec/network-spec.ts';
 

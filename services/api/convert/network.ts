@@ -3,6 +3,8 @@
  * carry copies of them. Also the networks that a node has for itself.
  */
 import type { BridgeNetwork } from '#machine/network/bridge/types';
+import { rfc3339, timestampOfMs } from '#model/base/time';
+import { driverOf } from '#model/network/network';
 import {
   IPAMConfig,
   type IPAMOptions,
@@ -10,8 +12,6 @@ import {
   type NetworkAttachment,
   type NetworkSpec,
 } from '#proto/gen/swarm';
-import { driverOf } from '#proto/model/network';
-import { rfc3339, timestampOfMs } from '#proto/model/time';
 import { ifSet, metaJson } from './meta.ts';
 import { ipamConfig } from './spec/network-spec.ts';
 

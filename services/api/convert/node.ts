@@ -1,4 +1,6 @@
 /** Nodes as the API shows them, and the part of a node that users may change. */
+
+import { nodeStateText } from '#model/events/state-texts';
 import {
   NodeSpecAvailability as Availability,
   EngineDescription,
@@ -16,7 +18,6 @@ import {
   RaftMemberStatusReachability as Reachability,
   Resources,
 } from '#proto/gen/swarm';
-import { nodeStateText } from '#proto/model/events/state-texts';
 import { type Codec, type Creatable, encodeOrEmpty } from './codec.ts';
 import { ifSet, metaJson } from './meta.ts';
 import { fieldsOf, record } from './record.ts';

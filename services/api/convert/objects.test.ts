@@ -4,6 +4,8 @@ import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
 import { humanDuration } from '#lib/text/human-duration';
 import { plainImageConfig } from '#machine/runtime/testing/defaults';
+import { timestampOfMs } from '#model/base/time';
+import { clusterSpecWithDefaults } from '#model/cluster/defaults';
 import {
   Cluster,
   ClusterSpec,
@@ -32,8 +34,6 @@ import {
   UpdateStatusUpdateState,
   Version,
 } from '#proto/gen/swarm';
-import { clusterSpecWithDefaults } from '#proto/model/cluster-defaults';
-import { timestampOfMs } from '#proto/model/time';
 import { makeContainer, makeImage, makeNode, managerId } from '../testing/objects.ts';
 import { clusterInfoJson, mergeClusterSpec, swarmJson } from './cluster.ts';
 import { containerJson, statusText } from './container.ts';

@@ -1,4 +1,6 @@
 /** The JSON of the swarm's problems. */
+
+import { problemFields } from '#model/problems/open';
 import {
   type FloatingStatus,
   type Forecast,
@@ -7,7 +9,6 @@ import {
   LossEffectOutcome,
   type Problem,
 } from '#proto/gen/swarm';
-import { problemFields } from '#proto/model/problems';
 import type {
   EdgeAddressJson,
   ForecastJson,

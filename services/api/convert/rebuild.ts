@@ -1,5 +1,7 @@
 /** The rebuild of a swarm from a backup target as the API shows it. */
 import { must } from '#lib/assert';
+import { rfc3339 } from '#model/base/time';
+import { loadKeyOf } from '#model/rebuild/record';
 import {
   type FormerNode,
   RebuildVolumeOutcome as Outcome,
@@ -7,8 +9,6 @@ import {
   type RebuildStatus,
   type RebuildVolume,
 } from '#proto/gen/swarm';
-import { loadKeyOf } from '#proto/model/rebuild';
-import { rfc3339 } from '#proto/model/time';
 import { ifSet } from './meta.ts';
 import { backupJson } from './storage.ts';
 import { operationJson } from './volume-operations.ts';

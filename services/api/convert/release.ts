@@ -1,5 +1,14 @@
 /** The release of a service as the API shows it. Docker's API has none of these fields. */
 import { nsPerMs } from '#lib/time-units';
+import { rfc3339 } from '#model/base/time';
+import {
+  isCanary,
+  isSideBySide,
+  isStandby,
+  openRelease,
+  releasePolicyOf,
+  stableSpecOf,
+} from '#model/release/release';
 import {
   type ReleaseFigures,
   type ReleaseVerdict,
@@ -9,15 +18,6 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import {
-  isCanary,
-  isSideBySide,
-  isStandby,
-  openRelease,
-  releasePolicyOf,
-  stableSpecOf,
-} from '#proto/model/release/release';
-import { rfc3339 } from '#proto/model/time';
 import { ifSet } from './meta.ts';
 
 export const releaseStateTexts = {

@@ -1,4 +1,6 @@
 /** Routes and the nodes that serve them, as the API shows them. */
+
+import { rfc3339 } from '#model/base/time';
 import {
   type CertificateStatus,
   type EdgeNodeStatus,
@@ -6,7 +8,6 @@ import {
   type RouteStatus,
   type RouteTraffic,
 } from '#proto/gen/swarm';
-import { rfc3339 } from '#proto/model/time';
 import { ifSet } from './meta.ts';
 
 export const issuerTexts = {

@@ -1,5 +1,9 @@
 /** The autoscaling and rebalancing of a service as the API shows them. */
 
+import { rfc3339 } from '#model/base/time';
+import { rebalanceStateTexts } from '#model/scaling/rebalance';
+import { activeScalePolicy, desiredReplicas } from '#model/scaling/replicas';
+import { replicasOf } from '#model/service/defaults';
 import {
   type RebalanceStatus,
   type Service,
@@ -7,10 +11,6 @@ import {
   type TaskMove,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { rebalanceStateTexts } from '#proto/model/scaling/rebalance';
-import { activeScalePolicy, desiredReplicas } from '#proto/model/scaling/replicas';
-import { replicasOf } from '#proto/model/spec-defaults';
-import { rfc3339 } from '#proto/model/time';
 import { ifSet } from './meta.ts';
 
 /** Docker's clients wait until as many tasks run as the spec says, so it must have the live number. */

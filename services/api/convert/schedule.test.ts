@@ -1,12 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { finishedJobStatus, newJobStatus, withRun, withSkippedRun } from '#model/schedule/status';
 import { Annotations, GlobalJob, Service, ServiceSpec } from '#proto/gen/swarm';
-import {
-  finishedJobStatus,
-  newJobStatus,
-  withRun,
-  withSkippedRun,
-} from '#proto/model/schedule/status';
 import { serviceJson } from './service.ts';
 
 test('service with a schedule → next run, result of the last one, last skipped one', () => {

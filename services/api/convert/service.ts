@@ -1,5 +1,12 @@
 /** Services as the API shows them. */
 
+import { rfc3339, timestampOfMs } from '#model/base/time';
+import { frontsOf } from '#model/edge/upstreams';
+import { updateStateText } from '#model/events/state-texts';
+import { hasPrimaryCheck } from '#model/probes/primary';
+import type { ReasonCode } from '#model/reasons/sentences';
+import { updateReasonOf } from '#model/reasons/task';
+import { isScheduled, nextDueMs } from '#model/schedule/status';
 import {
   type AcceptedDiscard,
   type Endpoint,
@@ -11,13 +18,6 @@ import {
   type ListServiceStatusesResponseServiceStatus as ServiceStatus,
   type UpdateStatus,
 } from '#proto/gen/swarm';
-import { frontsOf } from '#proto/model/edge/upstreams';
-import { updateStateText } from '#proto/model/events/state-texts';
-import { hasPrimaryCheck } from '#proto/model/primary';
-import type { ReasonCode } from '#proto/model/reasons/sentences';
-import { updateReasonOf } from '#proto/model/reasons/task';
-import { isScheduled, nextDueMs } from '#proto/model/schedule/status';
-import { rfc3339, timestampOfMs } from '#proto/model/time';
 import type { ReleaseJson } from '#services/api-types/edge';
 import { encodeOrEmpty } from './codec.ts';
 import { followJson } from './follow.ts';

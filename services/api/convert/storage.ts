@@ -2,6 +2,9 @@
 
 import { must } from '#lib/assert';
 import type { StoredFile } from '#lib/restic/files';
+import { damageNames } from '#model/backups/damage';
+import { rfc3339 } from '#model/base/time';
+import { nodeStateText } from '#model/events/state-texts';
 import {
   type Backup,
   type BackupOmission,
@@ -14,9 +17,6 @@ import {
   TrackedVolume,
   type VolumeBackupStatus,
 } from '#proto/gen/swarm';
-import { damageNames } from '#proto/model/backups/damage';
-import { nodeStateText } from '#proto/model/events/state-texts';
-import { rfc3339 } from '#proto/model/time';
 import { ifSet, timeIfSet } from './meta.ts';
 
 /** A backup of the cluster's state has no volume. */

@@ -1,12 +1,13 @@
 /** Tasks as the API shows them. */
+
+import { observedState, taskStateText } from '#model/base/task-state';
+import { msOfDuration, rfc3339 } from '#model/base/time';
+import { primaryIdOf } from '#model/probes/primary';
+import { isUnready } from '#model/probes/ready';
+import type { Reason } from '#model/reasons/sentences';
+import { reasonOf, statusFor } from '#model/reasons/task';
+import { errorWithVolumeNote } from '#model/volumes/replica-volumes';
 import { type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
-import { primaryIdOf } from '#proto/model/primary';
-import { isUnready } from '#proto/model/ready';
-import type { Reason } from '#proto/model/reasons/sentences';
-import { reasonOf, statusFor } from '#proto/model/reasons/task';
-import { observedState, taskStateText } from '#proto/model/task-state';
-import { msOfDuration, rfc3339 } from '#proto/model/time';
-import { errorWithVolumeNote } from '#proto/model/volumes/replica-volumes';
 import { encodeOrEmpty } from './codec.ts';
 import { ifSet, metaJson } from './meta.ts';
 import { networkAttachmentJson } from './network.ts';

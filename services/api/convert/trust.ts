@@ -1,5 +1,6 @@
 /** The fields that a rule has beside those of a user. */
 import { rootDigest } from '#lib/tls/verify';
+import { providerIdOf } from '#model/access/trust';
 import {
   type CreateRuleRequest,
   EndedLogins,
@@ -8,7 +9,6 @@ import {
   Trust,
   type UpdateUserResponse,
 } from '#proto/gen/swarm';
-import { providerIdOf } from '#proto/model/access/trust';
 import type { Reader } from './reader.ts';
 
 export function ruleJson(trust: Trust, { providers, authorityPem }: ListUsersResponse) {

@@ -4,9 +4,9 @@
  */
 import { isObject } from '#lib/objects';
 import { exactInteger } from '#lib/text/exact-json';
+import { durationOfNs, nsOfDuration } from '#model/base/time';
+import { forceCountMax, storedForceCount } from '#model/service/force-count';
 import type { Duration } from '#proto/gen/google';
-import { forceCountMax, storedForceCount } from '#proto/model/revision/force-count';
-import { durationOfNs, nsOfDuration } from '#proto/model/time';
 import { type Codec, invalidJson, mismatch, pathOf } from './codec.ts';
 
 export const text: Codec<string, string> = {

@@ -1,8 +1,8 @@
 /** The nodes' reports on their networks, as `/shoal/v1/networks/verify` shows them. */
 
+import { rfc3339, timestampOfMs } from '#model/base/time';
+import { parseDifferences } from '#model/network/verification';
 import type { NodeVerification } from '#proto/gen/shoal';
-import { parseDifferences } from '#proto/model/mesh/verification';
-import { rfc3339, timestampOfMs } from '#proto/model/time';
 
 /** A node that has repaired all its differences is healthy. */
 function isHealthy(node: NodeVerification): boolean {

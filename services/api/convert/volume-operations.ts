@@ -1,5 +1,9 @@
 /** The operations on volumes, and drains, as the API shows them. */
 import { must } from '#lib/assert';
+import { warningPrefix } from '#model/backups/command';
+import type { Finding } from '#model/base/finding';
+import { rfc3339 } from '#model/base/time';
+import { nodeStateText } from '#model/events/state-texts';
 import {
   VolumeOperationKind as Kind,
   type LeavingTask,
@@ -9,10 +13,6 @@ import {
   type VolumeOperation,
   type VolumeOperationStatus,
 } from '#proto/gen/swarm';
-import { warningPrefix } from '#proto/model/backups/command';
-import { nodeStateText } from '#proto/model/events/state-texts';
-import type { Finding } from '#proto/model/findings/finding';
-import { rfc3339 } from '#proto/model/time';
 import { ifSet, timeIfSet } from './meta.ts';
 import { backupJson } from './storage.ts';
 

@@ -2,7 +2,7 @@
  * Records the requests that reach into containers or take data out of the swarm. Changes of the
  * cluster's objects need no entry here: their commits name the actor.
  */
-import { isLocalActor } from '#proto/model/events/actor';
+import { isLocalActor } from '#model/events/actor';
 import type { Answer } from '../http/answer.ts';
 import type { ApiRequest } from '../http/request.ts';
 import type { Route } from '../http/router.ts';

@@ -3,9 +3,9 @@
 import { hasPrefixOf } from '#lib/text/text-lists';
 import { nsPerMs } from '#lib/time-units';
 import { cursorOf } from '#manager/state/events/cursor';
+import { stackLabel } from '#model/access/roles';
+import { withoutClaim } from '#model/events/actor';
 import type { StoreEvent } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
-import { withoutClaim } from '#proto/model/events/actor';
 import type { Filters } from '../http/filters.ts';
 
 export interface ApiEvent {

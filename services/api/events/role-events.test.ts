@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { stackLabel } from '#model/access/roles';
+import { recordRoleMove, roleOwner } from '#model/events/role-changes';
 import { Annotations, Service, ServiceSpec, UserSpec } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
-import { recordRoleMove, roleOwner } from '#proto/model/events/role-changes';
 import { eventFor } from '../access/confine/events.ts';
 import { Harness, type Loose } from '../testing/harness.ts';
 import { filters, lines } from '../testing/reading.ts';

@@ -51,7 +51,7 @@ export class ApiRequest {
   readonly connection: Duplex;
   /** Headers that the server adds to the answer. */
   readonly answerHeaders = new Map<string, string>();
-  /** Who asks, as in `proto/model/events/actor.ts`. Undefined for a nameless local client. */
+  /** Who asks, as in `model/events/actor.ts`. Undefined for a nameless local client. */
   actor: string | undefined;
   /** What the route adds to the record of this request in the audit log. */
   audited: Readonly<Record<string, string>> = {};

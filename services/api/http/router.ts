@@ -2,8 +2,8 @@
  * Finds the route for a request. In a pattern, `{name}` matches one segment of the path and
  * `{name*}` matches several, for image names, which contain slashes. Earlier routes win.
  */
-import type { Role } from '#proto/model/access/roles';
-import { refusedAs } from '#proto/model/reasons/refusals';
+import type { Role } from '#model/access/roles';
+import { refusedAs } from '#model/reasons/refusals';
 import type { Answer } from './answer.ts';
 import { HttpError } from './http-error.ts';
 import type { ApiRequest } from './request.ts';

@@ -1,6 +1,6 @@
 /** Times in query parameters: seconds since 1970, with an optional fraction, or RFC 3339. */
 import { ShoalError } from '#lib/errors';
-import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
+import { msOfTimestamp, parseRfc3339 } from '#model/base/time';
 import { parseTimestamp } from '../../parse/timestamp.ts';
 import type { ApiRequest } from './request.ts';
 

@@ -4,7 +4,7 @@ import type { ServerResponse } from 'node:http';
 import type { Writable } from 'node:stream';
 import { type ErrorDetails, isShoalError, messageOf } from '#lib/errors';
 import { shortened } from '#lib/text/printable';
-import { refusedHeader } from '#proto/model/reasons/refusals';
+import { refusedHeader } from '#model/reasons/refusals';
 import { errorCharsMax } from '../limits.ts';
 import { type Answer, jsonType } from './answer.ts';
 import { HttpError } from './http-error.ts';

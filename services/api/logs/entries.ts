@@ -1,7 +1,7 @@
 /** Merges the entries of service logs, and makes the entry that says what is missing. */
 import type { Clock } from '#lib/clock';
 import { Merge, type MergeLimits } from '#lib/merge/merge';
-import { runBytes, splitRun } from '#proto/model/logging/line-run';
+import { runBytes, splitRun } from '#model/logging/line-run';
 import type { ArchivedTask } from '../archive/types.ts';
 import { clusterLogLimits } from './limits.ts';
 import type { LogEntry, LogTask } from './types.ts';

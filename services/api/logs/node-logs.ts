@@ -9,6 +9,7 @@ import type { MergeControl } from '#lib/merge/merge';
 import type { Random } from '#lib/random';
 import type { Client, Sender } from '#lib/rpc/types';
 import { ignoreRejection, Wakeup } from '#lib/signal';
+import { lastTimeOf } from '#model/logging/line-run';
 import {
   type AgentService,
   createReadLogsRequest,
@@ -18,7 +19,6 @@ import {
   type ReadLogsRequest,
   type TaskLogLine,
 } from '#proto/gen/shoal';
-import { lastTimeOf } from '#proto/model/logging/line-run';
 import type { Archive } from '../archive/types.ts';
 import { incompleteNote, newEntryMerge } from './entries.ts';
 import { reopenCapMs, reopenFirstMs, tasksPerRequestMax } from './limits.ts';

@@ -1,7 +1,7 @@
 /** Writes lines of logs as the stock client expects them. */
 import { countSpentBuffer } from '#lib/memory/collector';
 import { nextTurn } from '#lib/slices';
-import { endOfLine, type LineRun, splitRun, timeOfLine } from '#proto/model/logging/line-run';
+import { endOfLine, type LineRun, splitRun, timeOfLine } from '#model/logging/line-run';
 import { headerBytes, type StreamName, writeFrameHead } from '../http/frames.ts';
 import type { LogEntry } from './types.ts';
 

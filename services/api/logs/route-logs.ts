@@ -3,9 +3,9 @@
 import type { Merge } from '#lib/merge/merge';
 import type { Client } from '#lib/rpc/types';
 import type { Commit } from '#manager/state/store/types';
+import { runsShoald } from '#model/levels/nodes';
 import type { AgentService, LogSelection } from '#proto/gen/shoal';
 import type { Node, Service } from '#proto/gen/swarm';
-import { runsShoald } from '#proto/model/levels/nodes';
 import { newEntryMerge } from './entries.ts';
 import { routeLogLimits } from './limits.ts';
 import { NodeLogs, type NodeLogsDeps } from './node-logs.ts';
@@ -23,7 +23,7 @@ export interface RouteLogsDeps extends Pick<NodeLogsDeps, 'clock' | 'random'> {
   agentOf(nodeId: string): Pick<Client<typeof AgentService>, 'readRouteLogs'>;
 }
 
-/** A line of `proto/model/edge/access-line.ts`, or a warning about a node. */
+/** A line of `model/edge/access-line.ts`, or a warning about a node. */
 export interface RouteLogLine {
   readonly source: LogTask;
   readonly text: string;

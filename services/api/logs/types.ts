@@ -1,5 +1,5 @@
 /** The lines of service logs and where they come from. */
-import type { LineRun } from '#proto/model/logging/line-run';
+import type { LineRun } from '#model/logging/line-run';
 
 export interface LogTask {
   readonly id: string;

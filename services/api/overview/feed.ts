@@ -6,12 +6,12 @@ import { type Clock, sleep, within } from '#lib/clock';
 import { isShoalError } from '#lib/errors';
 import { ignoreRejection, Wakeup } from '#lib/signal';
 import { nextTurn } from '#lib/slices';
+import { floatingOf } from '#model/edge/floating';
 import {
   ListNodesRequestFilters,
   NodeRole,
   RaftMemberStatusReachability as Reachability,
 } from '#proto/gen/swarm';
-import { floatingOf } from '#proto/model/edge/floating';
 import type { ManagersStatus, OverviewMessage } from '#services/dashboard/overview';
 import type { Swarm } from '../backend.ts';
 import { Backlog } from './backlog.ts';

@@ -6,6 +6,8 @@ import { ShoalError } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { describeLacks } from '#model/node/conditions';
+import { firewallDrops, silentTunnel } from '#model/reasons/lacks';
 import {
   Annotations,
   ContainerSpec,
@@ -17,8 +19,6 @@ import {
   TaskState,
   Version,
 } from '#proto/gen/swarm';
-import { describeLacks } from '#proto/model/node/conditions';
-import { firewallDrops, silentTunnel } from '#proto/model/reasons/lacks';
 import { Cluster } from '#services/dashboard/model/cluster';
 import type { OverviewMessage } from '#services/dashboard/overview';
 import { runs } from '#test/support/runs';

@@ -1,6 +1,27 @@
 /** Converts the objects of the store to the rows of the overview. */
 
 import type { Objects, ReadTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { observedState, taskStateText } from '#model/base/task-state';
+import { msOfTimestamp } from '#model/base/time';
+import { routeTitle } from '#model/edge/route-titles';
+import { routesOf } from '#model/edge/routes';
+import { nodeStateText, updateStateText } from '#model/events/state-texts';
+import { followStatusOf } from '#model/images/follow';
+import { attachmentsOf, driverOf, isEncrypted, isPredefined } from '#model/network/network';
+import { conditionsOf, isSilence, lacksOf } from '#model/node/conditions';
+import { primaryIdOf } from '#model/probes/primary';
+import { isUnready } from '#model/probes/ready';
+import { messagesOf } from '#model/reasons/lacks';
+import { desiredReplicas } from '#model/scaling/replicas';
+import { nextDueMs } from '#model/schedule/status';
+import { serviceModeOf } from '#model/service/defaults';
+import { hasFinishedWork } from '#model/service/finished-work';
+import { isJob, isOfIteration } from '#model/service/iteration';
+import { settings } from '#model/settings/table';
+import { matchesSpec } from '#model/updates/revision';
+import { namedVolumeMounts } from '#model/volumes/mounts';
+import { namesOn } from '#model/volumes/names';
 import {
   type Config,
   type Network,
@@ -13,27 +34,6 @@ import {
   type Task,
   type TaskSpec,
 } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { routeTitle } from '#proto/model/edge/route-titles';
-import { routesOf } from '#proto/model/edge/routes';
-import { nodeStateText, updateStateText } from '#proto/model/events/state-texts';
-import { hasFinishedWork } from '#proto/model/finished-work';
-import { followStatusOf } from '#proto/model/images/follow';
-import { attachmentsOf, driverOf, isEncrypted, isPredefined } from '#proto/model/network';
-import { conditionsOf, isSilence, lacksOf } from '#proto/model/node/conditions';
-import { primaryIdOf } from '#proto/model/primary';
-import { isUnready } from '#proto/model/ready';
-import { messagesOf } from '#proto/model/reasons/lacks';
-import { isJob, isOfIteration } from '#proto/model/revision/iteration';
-import { matchesSpec } from '#proto/model/revision/revision';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
-import { nextDueMs } from '#proto/model/schedule/status';
-import { settings } from '#proto/model/settings/table';
-import { serviceModeOf } from '#proto/model/spec-defaults';
-import { observedState, taskStateText } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
-import { namedVolumeMounts } from '#proto/model/volumes/mounts';
-import { namesOn } from '#proto/model/volumes/names';
 import type {
   Kind,
   NetworkRow,

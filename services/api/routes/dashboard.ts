@@ -3,7 +3,7 @@
  * For all else it uses the routes of other clients.
  */
 import { gunzipSync } from 'node:zlib';
-import { coversStack } from '#proto/model/access/roles';
+import { coversStack } from '#model/access/roles';
 import { assetsDirectory, pageName, readAsset } from '#services/dashboard/assets';
 import { securityHeaders } from '#services/dashboard/headers';
 import { pagePath } from '#services/dashboard/protocol';

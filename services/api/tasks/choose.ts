@@ -3,8 +3,8 @@
  * task. A task of a global service has the id or name of its node in place of the slot.
  */
 import { ShoalError } from '#lib/errors';
+import { observedState, taskStateText } from '#model/base/task-state';
 import { type Node, type Task, TaskState } from '#proto/gen/swarm';
-import { observedState, taskStateText } from '#proto/model/task-state';
 
 export interface PlacedTask {
   readonly task: Task;

@@ -3,9 +3,9 @@
 import type { Clock } from '#lib/clock';
 import { Wakeup } from '#lib/signal';
 import type { Store } from '#manager/state/store/types';
+import { isActive, isTerminal, observedState } from '#model/base/task-state';
+import { oneOffOf } from '#model/service/one-off';
 import { NodeStatusState, type Task } from '#proto/gen/swarm';
-import { oneOffOf } from '#proto/model/one-off';
-import { isActive, isTerminal, observedState } from '#proto/model/task-state';
 import { clientProbeMs } from '../limits.ts';
 
 export interface OneOffState {

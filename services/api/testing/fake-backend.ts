@@ -26,9 +26,9 @@ import { createTestStore } from '#manager/state/store/testing/test-store';
 import { allocateNetwork } from '#manager/tasks/allocator/network/allocate';
 import { Releases } from '#manager/tasks/allocator/releases';
 import { previewMoves } from '#manager/tasks/scheduler/rebalance/preview';
+import { newUnlockKey, unlockKeyOf } from '#model/cluster/unlock-key';
 import type { AgentService } from '#proto/gen/shoal';
 import { ControlService, JoinTokens, type Task } from '#proto/gen/swarm';
-import { newUnlockKey, unlockKeyOf } from '#proto/model/unlock-key';
 import type {
   AgentStatus,
   Backend,

@@ -4,6 +4,7 @@ import type { ImageInfo } from '#machine/images/types';
 import { plainImageConfig } from '#machine/runtime/testing/defaults';
 import type { FakeRuntime } from '#machine/runtime/testing/fake';
 import type { ContainerInfo, ContainerRequest } from '#machine/runtime/types';
+import { timestampOfMs } from '#model/base/time';
 import {
   Annotations,
   EngineDescription,
@@ -21,7 +22,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
 
 export const clusterId = 'clusterclusterclusterclus';
 export const managerId = 'managermanagermanagermana';

@@ -3,10 +3,10 @@
 import type { Command } from 'commander';
 import { parseDuration } from '#lib/text/duration';
 import { parseInteger } from '#lib/text/units';
-import type { Finding } from '#proto/model/findings/finding';
-import { readStored } from '#proto/model/settings/read';
-import { permissions, settings, settingsOn } from '#proto/model/settings/table';
-import { plainList } from '#proto/model/settings/values';
+import type { Finding } from '#model/base/finding';
+import { readStored } from '#model/settings/read';
+import { permissions, settings, settingsOn } from '#model/settings/table';
+import { plainList } from '#model/settings/values';
 import type { ClusterSpecJson } from '#services/api-types/specs';
 import type { ConsentFlags } from '#services/deploy/gate';
 import { collect } from '../collect.ts';

@@ -1,6 +1,6 @@
 /** The options of `shoal cluster restore` that make it a rebuild or a rehearsal. */
 
-import { ownMachine } from '#proto/model/rebuild';
+import { ownMachine } from '#model/rebuild/record';
 import type { RebuildFlags } from '#services/workflows/rebuild/flags';
 import type { ShoalCommand } from '../command.ts';
 import { withSshOptions } from './node/ssh-options.ts';

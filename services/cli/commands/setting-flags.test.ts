@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { must } from '#lib/assert';
+import { allSettings, type Labels } from '#model/settings/table';
 import { Annotations, Node, NodeSpec } from '#proto/gen/swarm';
-import { allSettings, type Labels } from '#proto/model/settings/table';
 import { Harness } from '#services/api/testing/harness';
 import { type Outcome, shoal } from '../testing/shoal.ts';
 

@@ -1,7 +1,7 @@
 /** The flags that set `shoal.*` labels. The managers validate the values. */
-import { plainLabels } from '#proto/model/settings/spelling';
-import { allSettings, type Labels, type Setting } from '#proto/model/settings/table';
-import { entriesOf } from '#proto/model/settings/values';
+import { plainLabels } from '#model/settings/spelling';
+import { allSettings, type Labels, type Setting } from '#model/settings/table';
+import { entriesOf } from '#model/settings/values';
 
 /** The values of `entryFlags`. */
 export const entryModes = ['host', 'private'] as const;

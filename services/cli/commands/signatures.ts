@@ -8,7 +8,7 @@ import {
   plainPrefix,
   readRules,
   rulesText,
-} from '#proto/model/images/signature-label';
+} from '#model/settings/types/signatures';
 import type { ServiceJson } from '#services/api-types/cluster';
 import { hasStatus } from '#services/client/api';
 import type { Context } from '../context.ts';

@@ -3,12 +3,12 @@
 import { type Command, Option } from 'commander';
 import { parseInteger } from '#lib/text/units';
 import { warningText } from '#lib/text/warning';
-import { dashboardAddress, originOf } from '#proto/model/dashboard/address';
-import { allowedBy } from '#proto/model/host-access/policy';
-import { readRules } from '#proto/model/images/signature-label';
-import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
-import { clashKind } from '#proto/model/node/clashes';
-import { settings } from '#proto/model/settings/table';
+import { allowedBy } from '#model/host-access/policy';
+import { clashKind } from '#model/network/clashes';
+import { defaultGatewayRange } from '#model/network/gateway-range';
+import { settings } from '#model/settings/table';
+import { dashboardAddress, originOf } from '#model/settings/types/dashboard-address';
+import { readRules } from '#model/settings/types/signatures';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
 import type { StatusJson } from '#services/api-types/status';

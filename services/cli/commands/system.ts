@@ -2,9 +2,9 @@
 
 import type { Command } from 'commander';
 import { humanMemory } from '#lib/text/memory';
-import { allowedBy } from '#proto/model/host-access/policy';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
+import { allowedBy } from '#model/host-access/policy';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { InfoJson, VersionJson } from '#services/api-types/node';
 import { unlessRefused } from '#services/client/api';

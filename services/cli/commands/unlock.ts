@@ -1,7 +1,7 @@
 /** `swarm unlock-key` and `swarm unlock`: the key that a locked manager needs after a restart. */
 
 import { decodeLoosely } from '#lib/text/text-file';
-import { unlockKeyIn } from '#proto/model/unlock-key';
+import { unlockKeyIn } from '#model/cluster/unlock-key';
 import type { SwarmJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
 import { isTyped, readSecret } from '#services/terminal/ask';

@@ -4,7 +4,7 @@ import { isObject } from '#lib/objects';
 import { formatFunctions } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
-import { withMaskedMounts, withMaskedOptions } from '#proto/model/volumes/passwords';
+import { withMaskedMounts, withMaskedOptions } from '#model/volumes/passwords';
 import type { Context } from '../context.ts';
 
 /** The daemon shows admins the passwords of shares, as Docker does. */

@@ -1,10 +1,10 @@
 /** The routes, the release and the followed image of a service in `service inspect --pretty`. */
 
 import { ago } from '#lib/text/human';
-import { optionName, optionSettings } from '#proto/model/edge/option-labels';
-import { readStored } from '#proto/model/settings/read';
-import { type Setting, settings } from '#proto/model/settings/table';
-import { entriesOf } from '#proto/model/settings/values';
+import { optionName, optionSettings } from '#model/edge/option-labels';
+import { readStored } from '#model/settings/read';
+import { type Setting, settings } from '#model/settings/table';
+import { entriesOf } from '#model/settings/values';
 import type { ServiceJson } from '#services/api-types/cluster';
 import { figuresText, stepText } from '#services/service-spec/release-text';
 import { block, type Line, lines, section } from './pretty.ts';

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { refusedAs } from '#proto/model/reasons/refusals';
+import { refusedAs } from '#model/reasons/refusals';
 import { refusalHeader } from '#services/api/http/writer';
 import { Client } from '#services/client/client';
 import { fakeReader } from '#services/doctor/testing/machine';

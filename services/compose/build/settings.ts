@@ -1,7 +1,7 @@
 /** Reads `build` of a service. Each key is obeyed, refused with its line, or named in a warning. */
 import { resolve } from 'node:path';
 import { own } from '#lib/objects';
-import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
+import { imageReferenceText, parseImageReference } from '#model/base/image-reference';
 import { warnAt } from '../document/findings.ts';
 import { entryOf, errorAt, hostPath, isList, type Node } from '../document/node.ts';
 import {

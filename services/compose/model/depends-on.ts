@@ -1,5 +1,5 @@
 /** Reads `depends_on`: the services that must run or have completed before a service starts. */
-import type { Condition } from '#proto/model/settings/dependencies';
+import type { Condition } from '#model/settings/types/dependencies';
 import { isList } from '../document/node.ts';
 import { flag, oneOf, type Reader, shape, table, texts } from '../document/readers.ts';
 

@@ -1,6 +1,6 @@
 /** Reads labels that can be settings. A list of Shoal may be a YAML list, or a repeated label. */
 
-import { joinedValues, plainLabels } from '#proto/model/settings/spelling';
+import { joinedValues, plainLabels } from '#model/settings/spelling';
 import { ignore } from '../document/findings.ts';
 import { isList, type Node } from '../document/node.ts';
 import { pairNodes, type Reader, text, texts } from '../document/readers.ts';

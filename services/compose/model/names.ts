@@ -2,8 +2,8 @@
  * Reads `container_name`, `links` and `external_links`: further names in DNS. A wrong one is only a
  * warning, because `docker stack` and earlier versions deploy such a file.
  */
-import { shortListMax } from '#proto/model/limits';
-import { isAlias } from '#proto/model/network';
+import { shortListMax } from '#model/base/limits';
+import { isAlias } from '#model/network/network';
 import { ignore } from '../document/findings.ts';
 
 import { isList } from '../document/node.ts';

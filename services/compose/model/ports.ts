@@ -1,5 +1,5 @@
 /** Reads `ports`: the long form, and short ones such as `8080:80/udp`. */
-import { portsMax } from '#proto/model/limits';
+import { portsMax } from '#model/base/limits';
 import { addressOf, parseServicePorts, publishedRange } from '../../parse/port.ts';
 import { chargeAt } from '../document/budget.ts';
 import { warnAt } from '../document/findings.ts';

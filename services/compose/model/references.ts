@@ -1,6 +1,6 @@
 /** Reads `secrets` and `configs` of a service. */
 import { posix } from 'node:path';
-import { variableName } from '#proto/model/settings/container-values';
+import { variableName } from '#model/settings/types/container';
 import { entryOf, errorAt, isMap, type Node } from '../document/node.ts';
 import { listByTarget, type Reader, shape, text } from '../document/readers.ts';
 import { fileMode } from './quantities.ts';

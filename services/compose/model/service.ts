@@ -1,6 +1,6 @@
 /** Reads a service: long and short forms lead to the same value. */
 
-import { httpCheck, runtimeName } from '#proto/model/settings/container-values';
+import { httpCheck, runtimeName } from '#model/settings/types/container';
 import { ignore } from '../document/findings.ts';
 import { errorAt, isList, isMap } from '../document/node.ts';
 import {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { type Permission, permissions } from '#proto/model/settings/table';
+import { type Permission, permissions } from '#model/settings/table';
 import { stackLabel } from '#services/service-spec/stack-labels';
 import { shmMount } from '../../parse/mount.ts';
 import type { Loaded } from '../load.ts';

@@ -4,14 +4,9 @@
  */
 
 import { isShoalError, orError } from '#lib/errors';
-import { neededBy, policyObjection } from '#proto/model/host-access/policy';
-import { hostAccessOf } from '#proto/model/host-access/settings';
-import {
-  hostNamespaces,
-  type Permission,
-  type Setting,
-  settings,
-} from '#proto/model/settings/table';
+import { neededBy, policyObjection } from '#model/host-access/policy';
+import { hostAccessOf } from '#model/host-access/settings';
+import { hostNamespaces, type Permission, type Setting, settings } from '#model/settings/table';
 import type { Project, ProjectService } from '../load.ts';
 import type { DeviceRequest } from '../model/host-access.ts';
 import type { Scope } from './scope.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { containerNameLabel, linksLabel } from '#proto/model/compose-names';
+import { containerNameLabel, linksLabel } from '#model/network/compose-names';
 import { renderProject } from '../render.ts';
 import { loadProject } from '../testing/compose-project.ts';
 import { type StackSpecs, stackSpecs } from './stack-specs.ts';

@@ -1,6 +1,6 @@
 /** Finds the key in the Compose files from which a field of an API spec comes. */
 import { own } from '#lib/objects';
-import { allSettings } from '#proto/model/settings/table';
+import { allSettings } from '#model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { entryOf, isList, isMap, type Node, objectsOf } from '../document/node.ts';
 import { pairNodes } from '../document/readers.ts';

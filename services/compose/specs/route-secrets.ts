@@ -1,6 +1,6 @@
 /** Lets the labels of routes name a secret by its key in the files, as `secrets` of a service does. */
 import { own } from '#lib/objects';
-import { settings } from '#proto/model/settings/table';
+import { settings } from '#model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { stackLabel } from '#services/service-spec/stack-labels';
 import type { Project } from '../load.ts';

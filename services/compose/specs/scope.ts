@@ -1,7 +1,7 @@
 /** Names and labels of the objects of one stack, and the place of errors. */
 
 import { own } from '#lib/objects';
-import type { Permission } from '#proto/model/settings/table';
+import type { Permission } from '#model/settings/table';
 import type { Project } from '../load.ts';
 import { withoutDots } from '../model/names.ts';
 

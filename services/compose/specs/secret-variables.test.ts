@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { secretEntries } from '#proto/model/secrets/entries';
-import { settings } from '#proto/model/settings/table';
-import { entriesOf } from '#proto/model/settings/values';
+import { secretEntries } from '#model/secrets/entries';
+import { settings } from '#model/settings/table';
+import { entriesOf } from '#model/settings/values';
 import { loadCompose } from '../load.ts';
 import { type StackSpecs, stackSpecs } from './stack-specs.ts';
 

@@ -4,16 +4,16 @@
  */
 import { createHash } from 'node:crypto';
 import { own } from '#lib/objects';
-import { dataNameLengthMax } from '#proto/model/limits';
+import { dataNameLengthMax } from '#model/base/limits';
+import { templateDriver } from '#model/checks/data';
 import {
   hiddenVariablesLabel,
   hiddenVariablesText,
   variablesOfLabel,
-} from '#proto/model/secrets/decrypted';
-import { variableName } from '#proto/model/settings/container-values';
-import { settings } from '#proto/model/settings/table';
-import { entriesOf } from '#proto/model/settings/values';
-import { templateDriver } from '#proto/model/validate/data';
+} from '#model/secrets/decrypted';
+import { settings } from '#model/settings/table';
+import { variableName } from '#model/settings/types/container';
+import { entriesOf } from '#model/settings/values';
 import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import type { Loaded, ProjectService } from '../load.ts';
 import { gapsOf } from './gaps.ts';

@@ -4,9 +4,9 @@
  */
 
 import { definedFields } from '#lib/objects';
-import { containerNameLabel, linksLabel } from '#proto/model/compose-names';
-import { settings } from '#proto/model/settings/table';
-import { entriesOf } from '#proto/model/settings/values';
+import { containerNameLabel, linksLabel } from '#model/network/compose-names';
+import { settings } from '#model/settings/table';
+import { entriesOf } from '#model/settings/values';
 import type { ResourcesJson, ServiceSpecJson, UpdateConfigJson } from '#services/api-types/specs';
 import { imageLabel } from '#services/service-spec/stack-labels';
 import { mergeCapabilities } from '../../parse/capabilities.ts';

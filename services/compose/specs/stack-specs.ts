@@ -1,7 +1,7 @@
 /** Makes the API's specs of all objects of a stack, as `docker stack deploy` sends them. */
 
 import { definedFields, own } from '#lib/objects';
-import type { Permission } from '#proto/model/settings/table';
+import type { Permission } from '#model/settings/table';
 import type { DataSpecJson, NetworkSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { stackLabel } from '#services/service-spec/stack-labels';
 import type { Loaded, Project } from '../load.ts';

@@ -1,7 +1,7 @@
 /** Turns `depends_on` into the label that managers obey, and into the order of deployment. */
 import { own } from '#lib/objects';
-import { type Dependency, formatDependencies } from '#proto/model/settings/dependencies';
-import { settings } from '#proto/model/settings/table';
+import { settings } from '#model/settings/table';
+import { type Dependency, formatDependencies } from '#model/settings/types/dependencies';
 import type { Loaded, ProjectService } from '../load.ts';
 import { conditionOf } from '../model/depends-on.ts';
 import { fullName, type Scope } from './scope.ts';

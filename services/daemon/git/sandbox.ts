@@ -5,8 +5,8 @@
 import type { Command } from '#lib/process/programs';
 import { type ProgramResult, runProgram } from '#lib/process/run';
 import { inShell, sh } from '#lib/process/script';
-import { gitLimits } from '#proto/model/git/limits';
-import { sandbox } from '#proto/model/git/order';
+import { gitLimits } from '#model/git/limits';
+import { sandbox } from '#model/git/order';
 
 export interface SandboxOptions {
   /** The content of the files in the home directory, by name. */

@@ -12,7 +12,7 @@ import { remoteOf } from '#lib/git/remote';
 import { runProgram } from '#lib/process/run';
 import { smallJob } from '#lib/process/start';
 import { serverCertificate } from '#lib/tls/testing/server-certificate';
-import { sandbox } from '#proto/model/git/order';
+import { sandbox } from '#model/git/order';
 import { proxyLogin, tunnelProxy } from '#test/support/tunnel-proxy';
 import { gitFiles } from './settings.ts';
 

@@ -1,8 +1,8 @@
 /** Makes git's settings and credentials, as files of the sandbox's home directory. Pure. */
 import type { Remote } from '#lib/git/remote';
 import { sshOptions } from '#lib/restic/connection';
-import { gitLimits } from '#proto/model/git/limits';
-import { sandbox } from '#proto/model/git/order';
+import { gitLimits } from '#model/git/limits';
+import { sandbox } from '#model/git/order';
 
 const { home } = sandbox;
 

@@ -3,8 +3,8 @@
 import type { DiskSpace } from '#lib/disk/space';
 import type { LocalImage } from '#machine/images/image-store';
 import { isTagged, repositoryOf } from '#machine/images/match';
+import { keptDeployments } from '#model/images/built';
 import type { ImageNames } from '#proto/gen/shoal';
-import { keptDeployments } from '#proto/model/images/built';
 
 /** A removal goes this far below the threshold, so that not every pull causes another one. */
 export const marginPercent = 5;

@@ -1,5 +1,5 @@
 /** Stops a change in the page until the user has seen and confirmed the harm that it does. */
-import { type Finding, isHarmful } from '#proto/model/findings/finding';
+import { type Finding, isHarmful } from '#model/base/finding';
 
 /** The texts of the findings that the user has confirmed. */
 export type Agreed = readonly string[];

@@ -6,7 +6,7 @@ import { json, text } from 'node:stream/consumers';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { WebSocket, WebSocketServer } from 'ws';
 import { seededRandom } from '#lib/random';
-import { claimHeader } from '#proto/model/events/actor';
+import { claimHeader } from '#model/events/actor';
 import { sessionPath, socketProtocol, tokenFragment } from '../protocol.ts';
 import { DashboardProxy } from './proxy.ts';
 

@@ -19,7 +19,7 @@ import { type Duplex, pipeline } from 'node:stream';
 import { type Clock, systemClock } from '#lib/clock';
 import { isReachable, ownLoopback } from '#lib/ip/own-loopback';
 import type { Random } from '#lib/random';
-import { refusedHeader } from '#proto/model/reasons/refusals';
+import { refusedHeader } from '#model/reasons/refusals';
 import { securityHeaders } from '../headers.ts';
 import { pagePath, socketProtocol, tokenFragment } from '../protocol.ts';
 import { admit } from './admit.ts';

@@ -2,7 +2,7 @@
  * Joins the records of a stack's deployments with the revisions of its services. Pure. Revisions
  * with the same mark are one deployment. Those without a mark are grouped by user and time.
  */
-import { isGitActor } from '#proto/model/events/actor';
+import { isGitActor } from '#model/events/actor';
 import type { DeploymentJson } from '#services/api-types/deployments';
 import type { RevisionJson } from '#services/api-types/history';
 import { mayReturn } from './stable.ts';

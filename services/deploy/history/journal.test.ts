@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { explain } from '#lib/errors';
 import { abortable } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { leaseMs, logLimits } from '#proto/model/revision/deployment';
+import { leaseMs, logLimits } from '#model/updates/deployment';
 import { type Answer, Api, ApiError, type CallOptions } from '#services/client/api';
 import type { DeployContext } from '../context.ts';
 import { Journal } from './journal.ts';

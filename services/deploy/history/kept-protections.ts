@@ -1,10 +1,10 @@
 /** What an automatic rollback changes in an earlier spec, because no user has asked to open a route. */
 import { isDeepStrictEqual } from 'node:util';
 import { visible } from '#lib/text/visible';
-import { withoutNewBypass } from '#proto/model/edge/bypass';
-import { keptProtections } from '#proto/model/edge/lost-protections';
-import { routeKey, routeLabel } from '#proto/model/edge/route';
-import { settings } from '#proto/model/settings/table';
+import { withoutNewBypass } from '#model/edge/bypass';
+import { keptProtections } from '#model/edge/lost-protections';
+import { settings } from '#model/settings/table';
+import { routeKey, routeLabel } from '#model/settings/types/route';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { routesOf } from '#services/service-spec/route-labels';
 import { isTcp, tcpPortsOf } from '#services/service-spec/route-ports';

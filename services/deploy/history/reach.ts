@@ -1,6 +1,6 @@
 /** Finds the built images that no node has any more, and so how far back a rollback can go. */
-import { isBuilt } from '#proto/model/images/built';
-import { isRefusedAs } from '#proto/model/reasons/refusals';
+import { isBuilt } from '#model/images/built';
+import { isRefusedAs } from '#model/reasons/refusals';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, ApiError } from '#services/client/api';
 import { distributionPath } from '#services/service-spec/pinned-image';

@@ -1,6 +1,6 @@
 /** Decides what `stack rollback` does with each service. It only reads. */
 
-import { settings } from '#proto/model/settings/table';
+import { settings } from '#model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { KeptRevisionJson } from '#services/api-types/deployments';
 import type { RevisionJson } from '#services/api-types/history';

@@ -6,7 +6,7 @@
 import { must } from '#lib/assert';
 import { ago } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
-import { checkVersionName } from '#proto/model/revision/deployment';
+import { checkVersionName } from '#model/updates/deployment';
 import type { ServiceJson } from '#services/api-types/cluster';
 import { path } from '#services/client/api';
 import { delay } from '#services/client/wait';

@@ -1,6 +1,6 @@
 /** Finds the sources of bind mounts that nodes lack, before a task is rejected there. */
 import { messageOf } from '#lib/errors';
-import { containerFilesAdvice, isContainerFilesPath } from '#proto/model/volumes/engine-paths';
+import { containerFilesAdvice, isContainerFilesPath } from '#model/volumes/engine-paths';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { NodeMountsJson } from '#services/api-types/node';
 import type { MountJson, ServiceSpecJson } from '#services/api-types/specs';

@@ -2,7 +2,7 @@
 
 import { ShoalError } from '#lib/errors';
 import { visible } from '#lib/text/visible';
-import { ownerIn } from '#proto/model/files/owner';
+import { ownerIn } from '#model/files/owner';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, hasStatus } from '#services/client/api';
 import type { Loaded, Project } from '#services/compose/load';

@@ -1,7 +1,7 @@
 /** Finds the edits of carried paths that a volume does not take, or takes too early. */
 import { warningText } from '#lib/text/warning';
-import { pieceName } from '#proto/model/files/carried';
-import { settings } from '#proto/model/settings/table';
+import { pieceName } from '#model/files/carried';
+import { settings } from '#model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, unlessRefused } from '#services/client/api';
 import type { DeployContext } from '../context.ts';

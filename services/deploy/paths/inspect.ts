@@ -1,7 +1,7 @@
 /** Asks the nodes which bind sources they lack, and what their carried volumes hold. */
 
-import { isDockerVersion } from '#proto/model/engine-version';
-import { inspectedMountsMax } from '#proto/model/limits';
+import { inspectedMountsMax } from '#model/base/limits';
+import { isDockerVersion } from '#model/node/engine-version';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { NodeMountsJson, NodeVolumeJson } from '#services/api-types/node';
 import { type Api, unlessDenied, unlessUnsupported } from '#services/client/api';

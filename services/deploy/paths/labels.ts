@@ -1,8 +1,9 @@
 /** The labels of services that carry their paths: where they start, and that the stack does so. Pure. */
-import type { CarriedVolume } from '#proto/model/files/values';
-import { shortListMax } from '#proto/model/limits';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
+
+import { shortListMax } from '#model/base/limits';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
+import type { CarriedVolume } from '#model/settings/types/files';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { carryLabel } from '#services/service-spec/stack-labels';
 import { dataMounts, hasTemplate } from '../plan/mounts.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { posix } from 'node:path';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { type ArchiveEntry, packArchive, unpackArchive } from '#proto/model/files/archive';
+import { type ArchiveEntry, packArchive, unpackArchive } from '#model/files/archive';
 import { bindMountsOf } from '#services/compose/specs/bind-mounts';
 import { loadProject } from '#services/compose/testing/compose-project';
 import { runs } from '#test/support/runs';

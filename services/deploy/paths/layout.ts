@@ -4,7 +4,7 @@
  * leaves a volume that exists, so adding or removing a mount moves no data.
  */
 import { dirname, posix } from 'node:path';
-import { type ArchiveEntry, hasFiles } from '#proto/model/files/archive';
+import { type ArchiveEntry, hasFiles } from '#model/files/archive';
 import type { BindMount } from '#services/compose/specs/bind-mounts';
 import { type KeyKind, keyOf, liesAt, liesIn, pathFrom, pathOfKey, upwardsFrom } from './names.ts';
 import type { Archive, Home, Layout, PathKind, PathVolume, ProjectFiles } from './types.ts';

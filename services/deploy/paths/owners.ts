@@ -2,8 +2,8 @@
  * Decides whom the files of a service belong to if its container starts as root. Pure. The owner of a
  * checkout counts only for a service's first paths, so that another checkout replaces no container.
  */
-import type { Owner } from '#proto/model/files/archive';
-import { ownerIn, projectOwnerOf } from '#proto/model/files/owner';
+import type { Owner } from '#model/files/archive';
+import { ownerIn, projectOwnerOf } from '#model/files/owner';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { ProjectService } from '#services/compose/load';
 

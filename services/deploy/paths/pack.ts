@@ -1,6 +1,6 @@
 /** Reads the paths of a project into archives. */
 import { sha256Hex } from '#lib/sha256';
-import { packArchive } from '#proto/model/files/archive';
+import { packArchive } from '#model/files/archive';
 import type { Loaded } from '#services/compose/load';
 import { hiddenPaths } from './hidden.ts';
 import { archiveKeysOf, volumeEntriesOf } from './labels.ts';

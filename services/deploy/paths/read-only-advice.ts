@@ -1,7 +1,7 @@
 /** Explains the failure of a program that has tried to change a read-only path of its project. Pure. */
 import { posix } from 'node:path';
-import { readStored } from '#proto/model/settings/read';
-import { type Labels, settings } from '#proto/model/settings/table';
+import { readStored } from '#model/settings/read';
+import { type Labels, settings } from '#model/settings/table';
 
 /** The output of a program has no code but these words of the C library. */
 const refusedWrite = /read-only file system/i;

@@ -3,7 +3,7 @@
 import { sha256Hex } from '#lib/sha256';
 import { counted, humanSize } from '#lib/text/human';
 import { shellWord } from '#lib/text/shell-quote';
-import { archiveBytesMax, hasFiles } from '#proto/model/files/archive';
+import { archiveBytesMax, hasFiles } from '#model/files/archive';
 import type { Finding } from '../plan/types.ts';
 import { keptEditAdvice } from './edits.ts';
 import type { Copy } from './inspect.ts';

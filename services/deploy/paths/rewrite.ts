@@ -2,16 +2,16 @@
 import { posix } from 'node:path';
 import { own } from '#lib/objects';
 import { sha256Hex } from '#lib/sha256';
-import type { Owner } from '#proto/model/files/archive';
-import { carriedPathLabel, pieceBytesMax, pieceName } from '#proto/model/files/carried';
-import { projectOwnerLabel } from '#proto/model/files/owner';
+import { dataNameLengthMax } from '#model/base/limits';
+import type { Owner } from '#model/files/archive';
+import { carriedPathLabel, pieceBytesMax, pieceName } from '#model/files/carried';
+import { projectOwnerLabel } from '#model/files/owner';
+import { settings } from '#model/settings/table';
 import {
   type CarriedVolume,
   carriedVolumeText,
   mountedArchiveText,
-} from '#proto/model/files/values';
-import { dataNameLengthMax } from '#proto/model/limits';
-import { settings } from '#proto/model/settings/table';
+} from '#model/settings/types/files';
 import type { Loaded, Project, ProjectService } from '#services/compose/load';
 import type { StackData } from '#services/compose/model/objects';
 import { cleanPath, type Volume } from '#services/compose/model/volumes';

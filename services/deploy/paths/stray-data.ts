@@ -1,6 +1,6 @@
 /** Finds services that would get an empty carried volume while their data lies elsewhere. Pure. */
 import { shellWord } from '#lib/text/shell-quote';
-import { normalPath } from '#proto/model/volumes/normal-path';
+import { normalPath } from '#model/volumes/normal-path';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { MountJson, ServiceSpecJson } from '#services/api-types/specs';
 import { dataMounts, nodesFor } from '../plan/mounts.ts';

@@ -1,5 +1,5 @@
 /** What carrying the paths of a project reads, and what it makes of them. */
-import type { ArchiveEntry, Owner } from '#proto/model/files/archive';
+import type { ArchiveEntry, Owner } from '#model/files/archive';
 import type { BindMount } from '#services/compose/specs/bind-mounts';
 
 /**

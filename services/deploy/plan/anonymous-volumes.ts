@@ -1,8 +1,8 @@
 /** Finds the files in anonymous volumes that a change would discard, and stores the consent to that. */
 import { Limiter } from '#lib/limiter';
-import { settings } from '#proto/model/settings/table';
-import { discardedKeptDays } from '#proto/model/volumes/anonymous';
-import { normalPath } from '#proto/model/volumes/normal-path';
+import { settings } from '#model/settings/table';
+import { discardedKeptDays } from '#model/volumes/anonymous';
+import { normalPath } from '#model/volumes/normal-path';
 import type { AnonymousVolumesJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, unlessRefused } from '#services/client/api';

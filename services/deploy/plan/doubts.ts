@@ -1,6 +1,6 @@
 /** Finds where a stack would get other values or files than the author of its files has meant. Pure. */
-import { isGitActor } from '#proto/model/events/actor';
-import { hiddenVariablesIn } from '#proto/model/secrets/decrypted';
+import { isGitActor } from '#model/events/actor';
+import { hiddenVariablesIn } from '#model/secrets/decrypted';
 import type { DeploymentJson } from '#services/api-types/deployments';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { Loaded } from '#services/compose/load';

@@ -3,7 +3,7 @@
  * command. One that the running service or a config shows already is no finding. Pure.
  */
 import { isPassword } from '#lib/text/password';
-import { hiddenVariablesIn } from '#proto/model/secrets/decrypted';
+import { hiddenVariablesIn } from '#model/secrets/decrypted';
 import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { isList, isMap, type Node, objectsOf } from '#services/compose/document/node';
 import type { Loaded } from '#services/compose/load';

@@ -1,7 +1,7 @@
 /** Finds data that services have now, and would no longer see or back up. Pure. */
 
-import { settings } from '#proto/model/settings/table';
-import { normalPath, normalSource } from '#proto/model/volumes/normal-path';
+import { settings } from '#model/settings/table';
+import { normalPath, normalSource } from '#model/volumes/normal-path';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { stackLabel } from '#services/service-spec/stack-labels';

@@ -1,9 +1,9 @@
 /** The mounts of a service that hold data, and where that data is. Pure. */
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
-import { isNodeLocal } from '#proto/model/volumes/data-mounts';
-import { commonKinds, type FolderKinds, keepsData } from '#proto/model/volumes/folders';
-import { normalPath, normalSource } from '#proto/model/volumes/normal-path';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
+import { isNodeLocal } from '#model/volumes/data-mounts';
+import { commonKinds, type FolderKinds, keepsData } from '#model/volumes/folders';
+import { normalPath, normalSource } from '#model/volumes/normal-path';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';

@@ -3,9 +3,9 @@
  * its own stack first, so a clash needs a client that dials a name which its stack lacks. Pure.
  */
 import { must } from '#lib/assert';
-import { containerNameLabel, linksLabel } from '#proto/model/compose-names';
-import { dependenciesIn } from '#proto/model/depends-on';
-import { shortListMax } from '#proto/model/limits';
+import { shortListMax } from '#model/base/limits';
+import { containerNameLabel, linksLabel } from '#model/network/compose-names';
+import { dependenciesIn } from '#model/service/depends-on';
 import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { nodeNetworks } from '#services/compose/specs/references';
 import type { StackSpecs } from '#services/compose/specs/stack-specs';

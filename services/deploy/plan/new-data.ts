@@ -4,9 +4,9 @@
  */
 import { nearestWord } from '#lib/text/nearest-word';
 import { shellWord } from '#lib/text/shell-quote';
-import type { Harm } from '#proto/model/findings/finding';
-import { normalImageName } from '#proto/model/revision/lists';
-import { settings } from '#proto/model/settings/table';
+import type { Harm } from '#model/base/finding';
+import { settings } from '#model/settings/table';
+import { normalImageName } from '#model/updates/lists';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { volumeEntriesOf } from '../paths/labels.ts';
 import {

@@ -1,7 +1,7 @@
 /** Reads what the plan needs to know about the swarm. */
 
-import { isDataPath } from '#proto/model/volumes/data-mounts';
-import { normalSource } from '#proto/model/volumes/normal-path';
+import { isDataPath } from '#model/volumes/data-mounts';
+import { normalSource } from '#model/volumes/normal-path';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';

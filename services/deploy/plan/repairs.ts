@@ -1,5 +1,5 @@
 /** Finds the manual changes that a deployment would undo. Pure. */
-import { isProtectionLabel } from '#proto/model/edge/lost-protections';
+import { isProtectionLabel } from '#model/edge/lost-protections';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { ReferenceKind } from '#services/parse/reference';
 import {

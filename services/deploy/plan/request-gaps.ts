@@ -2,10 +2,11 @@
  * Finds the replaced services that requests may need, although the managers do not know that. These
  * hold a route only for what `depends_on` leads to. Pure.
  */
-import { dependenciesIn } from '#proto/model/depends-on';
-import { routeKey } from '#proto/model/edge/route';
-import { findUpstreams, type Member } from '#proto/model/edge/upstreams';
-import { settings } from '#proto/model/settings/table';
+
+import { findUpstreams, type Member } from '#model/edge/upstreams';
+import { dependenciesIn } from '#model/service/depends-on';
+import { settings } from '#model/settings/table';
+import { routeKey } from '#model/settings/types/route';
 import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { isSameService } from '#services/service-spec/compare';
 import { routesOf } from '#services/service-spec/route-labels';

@@ -2,7 +2,7 @@
  * Finds the data of secrets and configs that a change swaps unnoticed. A rollback returns services to
  * earlier data, while the name keeps the newer data for the next deployment.
  */
-import { carriedPathLabel } from '#proto/model/files/carried';
+import { carriedPathLabel } from '#model/files/carried';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { Api } from '#services/client/api';
 import { editedLabel, stackLabel } from '#services/service-spec/stack-labels';

@@ -1,5 +1,5 @@
 /** Finds what a rollback has taken away, and a deployment would bring back. */
-import { isGitActor } from '#proto/model/events/actor';
+import { isGitActor } from '#model/events/actor';
 import type { RevisionJson } from '#services/api-types/history';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, path } from '#services/client/api';

@@ -1,8 +1,8 @@
 /** Finds the routes that a deployment takes away, opens or passes to another service. Pure. */
-import { keptProtections, lostProtections } from '#proto/model/edge/lost-protections';
-import { type Route, routeKey, routeLabel, wildcardOver } from '#proto/model/edge/route';
-import { readStored } from '#proto/model/settings/read';
-import { type Labels, settings } from '#proto/model/settings/table';
+import { keptProtections, lostProtections } from '#model/edge/lost-protections';
+import { readStored } from '#model/settings/read';
+import { type Labels, settings } from '#model/settings/table';
+import { type Route, routeKey, routeLabel, wildcardOver } from '#model/settings/types/route';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { routesOf } from '#services/service-spec/route-labels';
 import { commonData, dataMounts, isTogether } from './mounts.ts';

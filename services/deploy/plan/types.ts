@@ -1,5 +1,5 @@
 /** What the plan of a deployment compares, and what it finds. */
-import type { Finding as AnyFinding } from '#proto/model/findings/finding';
+import type { Finding as AnyFinding } from '#model/base/finding';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import type { DataSpecJson, ServiceSpecJson } from '#services/api-types/specs';

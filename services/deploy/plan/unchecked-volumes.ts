@@ -2,10 +2,11 @@
  * Judges a change by Docker's API alone, if the daemon does not check its anonymous volumes. No
  * consent can be stored then, so only a service that is known to have such a volume causes a question.
  */
-import { normalImageName } from '#proto/model/revision/lists';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
-import { normalPath } from '#proto/model/volumes/normal-path';
+
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
+import { normalImageName } from '#model/updates/lists';
+import { normalPath } from '#model/volumes/normal-path';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, filtersParameter, unlessDenied } from '#services/client/api';

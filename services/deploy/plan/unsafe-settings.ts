@@ -1,6 +1,6 @@
 /** Finds the settings of one service that defeat each other. Pure. Only new ones count. */
-import { bypassedPorts } from '#proto/model/edge/bypass';
-import { settings } from '#proto/model/settings/table';
+import { bypassedPorts } from '#model/edge/bypass';
+import { settings } from '#model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { tcpPortsOf } from '#services/service-spec/route-ports';
 import { dataMounts, isTogether, replicasOf } from './mounts.ts';

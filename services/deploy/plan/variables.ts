@@ -4,7 +4,7 @@
  */
 import { own } from '#lib/objects';
 import { contentLines } from '#lib/text/secret-text';
-import { hiddenVariablesIn } from '#proto/model/secrets/decrypted';
+import { hiddenVariablesIn } from '#model/secrets/decrypted';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { Hole } from '#services/compose/document/node';
 import type { Loaded } from '#services/compose/load';

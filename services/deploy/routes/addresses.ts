@@ -2,9 +2,9 @@
 
 import { visible } from '#lib/text/visible';
 import { warningLine, warningText } from '#lib/text/warning';
-import { isFallback } from '#proto/model/edge/fallback';
-import { routeLabel } from '#proto/model/edge/route';
-import { settings } from '#proto/model/settings/table';
+import { isFallback } from '#model/edge/fallback';
+import { settings } from '#model/settings/table';
+import { routeLabel } from '#model/settings/types/route';
 import type { ServiceJson, SwarmJson } from '#services/api-types/cluster';
 import type { RouteJson } from '#services/api-types/edge';
 import type { ServiceSpecJson } from '#services/api-types/specs';

@@ -1,6 +1,6 @@
 /** What the stack file of a fallback needs, and the refusal of a file that lacks it. Pure. */
 import { ShoalError } from '#lib/errors';
-import { settings } from '#proto/model/settings/table';
+import { settings } from '#model/settings/table';
 import type { PortJson, ServiceSpecJson } from '#services/api-types/specs';
 import { proxyProtocolOf } from './traefik.ts';
 

@@ -5,8 +5,8 @@
  */
 
 import { withInterrupt } from '#lib/process/exit';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { hasStatus, path } from '#services/client/api';

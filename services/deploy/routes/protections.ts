@@ -3,9 +3,9 @@
 import { messageOf } from '#lib/errors';
 import { withInterrupt } from '#lib/process/exit';
 import { warningText } from '#lib/text/warning';
-import { lagText } from '#proto/model/edge/lag-text';
-import { isProtectionLabel } from '#proto/model/edge/lost-protections';
-import { settings } from '#proto/model/settings/table';
+import { lagText } from '#model/edge/lag-text';
+import { isProtectionLabel } from '#model/edge/lost-protections';
+import { settings } from '#model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { RouteJson, RoutesJson } from '#services/api-types/edge';
 import type { ServiceSpecJson } from '#services/api-types/specs';

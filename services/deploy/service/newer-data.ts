@@ -1,6 +1,6 @@
 /** Warns that a rollback returns services to earlier data, but not the name of a secret or config. */
 import { warningText } from '#lib/text/warning';
-import { isPartOfDeployment } from '#proto/model/revision/data-version';
+import { isPartOfDeployment } from '#model/secrets/data-version';
 import type { DataJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { type Api, path, unlessRefused } from '#services/client/api';

@@ -2,7 +2,7 @@
  * The order in which services get their new specs. A dependency comes first, because the managers let a
  * migration wait only for an update that they know. Pure.
  */
-import { dependenciesIn } from '#proto/model/depends-on';
+import { dependenciesIn } from '#model/service/depends-on';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 
 export function dependsOnAny(spec: ServiceSpecJson, others: Iterable<ServiceSpecJson>): boolean {

@@ -4,9 +4,9 @@
  */
 
 import { ShoalError } from '#lib/errors';
-import { stackLabel } from '#proto/model/access/roles';
-import { isRefusedAs, refusedAs } from '#proto/model/reasons/refusals';
-import { settings } from '#proto/model/settings/table';
+import { stackLabel } from '#model/access/roles';
+import { isRefusedAs, refusedAs } from '#model/reasons/refusals';
+import { settings } from '#model/settings/table';
 import type { DistributionJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { ApiError, hasStatus } from '#services/client/api';

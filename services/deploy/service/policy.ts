@@ -1,7 +1,7 @@
 /** Asks the daemon for the swarm's policy: which kinds of host access services may have. */
 
-import { neededBy } from '#proto/model/host-access/policy';
-import type { Permission } from '#proto/model/settings/table';
+import { neededBy } from '#model/host-access/policy';
+import type { Permission } from '#model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import { type Api, unlessRefused } from '#services/client/api';
 import type { DeployContext } from '../context.ts';

@@ -1,5 +1,5 @@
 /** Reads and changes the references of a service to secrets and configs, which differ only in names. */
-import { settings } from '#proto/model/settings/table';
+import { settings } from '#model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { ReferenceKind } from '#services/parse/reference';
 

@@ -1,6 +1,6 @@
 /** The managers ignore the number of replicas in an update of a service that stays autoscaled. */
 
-import { settings } from '#proto/model/settings/table';
+import { settings } from '#model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 

@@ -5,8 +5,8 @@
 
 import { ShoalError } from '#lib/errors';
 import { humanSize } from '#lib/text/human';
-import { stackLabel } from '#proto/model/access/roles';
-import { isRefusedAs } from '#proto/model/reasons/refusals';
+import { stackLabel } from '#model/access/roles';
+import { isRefusedAs } from '#model/reasons/refusals';
 import type { DataJson } from '#services/api-types/cluster';
 import type { DataSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';

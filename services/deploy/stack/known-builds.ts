@@ -1,7 +1,7 @@
 /** Finds the images that earlier pushes have built from the same sources, on whichever manager. */
 import { sha256Hex } from '#lib/sha256';
-import { deploymentLimits } from '#proto/model/revision/deployment';
-import { normalImageName } from '#proto/model/revision/lists';
+import { deploymentLimits } from '#model/updates/deployment';
+import { normalImageName } from '#model/updates/lists';
 import type { DistributionJson } from '#services/api-types/node';
 import { type Api, unlessRefused } from '#services/client/api';
 import { type PlannedBuild, serviceOfContext } from '#services/compose/build/plan';

@@ -1,6 +1,6 @@
 /** Networks of a stack: creates them, and finds the ids by which services refer to them. */
 
-import { isRefusedAs } from '#proto/model/reasons/refusals';
+import { isRefusedAs } from '#model/reasons/refusals';
 import type { NetworkJson } from '#services/api-types/node';
 import type { NetworkSpecJson, ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';

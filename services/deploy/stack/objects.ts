@@ -1,7 +1,7 @@
 /** The objects of a stack: services, networks, secrets and configs with the label of its name. */
 
 import { compareNatural } from '#lib/text/natural';
-import { stackLabel } from '#proto/model/access/roles';
+import { stackLabel } from '#model/access/roles';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import type { NetworkJson } from '#services/api-types/node';
 import type { Api } from '#services/client/api';

@@ -4,8 +4,8 @@
  */
 
 import { must } from '#lib/assert';
-import { deploymentLimits, type VersionName } from '#proto/model/revision/deployment';
-import { normalImageName } from '#proto/model/revision/lists';
+import { deploymentLimits, type VersionName } from '#model/updates/deployment';
+import { normalImageName } from '#model/updates/lists';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { DistributionJson } from '#services/api-types/node';
 import { ApiError, hasStatus, unlessRefused } from '#services/client/api';

@@ -1,9 +1,9 @@
 /** `stack deploy --prune`: removes objects of the stack that the files no longer contain. */
 
 import { messageOf } from '#lib/errors';
-import { carriedPathLabel } from '#proto/model/files/carried';
-import { hasVariables } from '#proto/model/secrets/decrypted';
-import { settings } from '#proto/model/settings/table';
+import { carriedPathLabel } from '#model/files/carried';
+import { hasVariables } from '#model/secrets/decrypted';
+import { settings } from '#model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';

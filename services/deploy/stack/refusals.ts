@@ -1,6 +1,6 @@
 /** Says where in the Compose files the cause of a refusal stands, in the terms of those files. */
 import { isShoalError, messageOf } from '#lib/errors';
-import { allSettings } from '#proto/model/settings/table';
+import { allSettings } from '#model/settings/table';
 import { ApiError, hasStatus } from '#services/client/api';
 import { errorAt } from '#services/compose/document/node';
 import type { Loaded } from '#services/compose/load';

@@ -1,10 +1,10 @@
 /** Creates or updates one service of a stack. */
 
-import { containerNameLabel, linksLabel } from '#proto/model/compose-names';
-import { builtLabel } from '#proto/model/images/built';
-import type { VersionName } from '#proto/model/revision/deployment';
-import { normalImageName } from '#proto/model/revision/lists';
-import { settings } from '#proto/model/settings/table';
+import { builtLabel } from '#model/images/built';
+import { containerNameLabel, linksLabel } from '#model/network/compose-names';
+import { settings } from '#model/settings/table';
+import type { VersionName } from '#model/updates/deployment';
+import { normalImageName } from '#model/updates/lists';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { fullName } from '#services/compose/specs/scope';

@@ -1,7 +1,7 @@
 /** Waits for all services of a deployment, also for those that it has not changed. */
 
 import { warningText } from '#lib/text/warning';
-import { dependenciesIn } from '#proto/model/depends-on';
+import { dependenciesIn } from '#model/service/depends-on';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';

@@ -1,5 +1,5 @@
 /** Decides from successive looks at a service what else a waiting command should read. Pure. */
-import { realRunMsMin } from '#proto/model/reasons/advice';
+import { realRunMsMin } from '#model/reasons/advice';
 import type { TaskJson } from '#services/api-types/cluster';
 import { hasEnded, isGlobal, isJob, slotOf } from './convergence.ts';
 import { failureText, isFailure, withoutIds } from './failures.ts';

@@ -1,7 +1,7 @@
 /** Watches the services outside a request for which its services wait, directly or through others. */
 
-import { dependenciesIn } from '#proto/model/depends-on';
-import type { Dependency } from '#proto/model/settings/dependencies';
+import { dependenciesIn } from '#model/service/depends-on';
+import type { Dependency } from '#model/settings/types/dependencies';
 import type { ServiceJson } from '#services/api-types/cluster';
 import { unlessRefused } from '#services/client/api';
 import { awaitsPrimary } from './convergence.ts';

@@ -2,7 +2,7 @@
 
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
-import { isRefusedAs } from '#proto/model/reasons/refusals';
+import { isRefusedAs } from '#model/reasons/refusals';
 import { type Answer, Api, ApiError, type CallOptions, hasStatus } from '#services/client/api';
 import { NotYet, until } from '#services/client/wait';
 import type { DeployContext } from '../context.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Limiter } from '#lib/limiter';
 import { abortable } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { refusedHeader } from '#proto/model/reasons/refusals';
+import { refusedHeader } from '#model/reasons/refusals';
 import { type Answer, type Answers, type Outcome, shoal } from '#services/cli/testing/shoal';
 import type { Client } from '#services/client/client';
 import { Inquiry, jobLinesMax, logMsMax } from './inquiry.ts';

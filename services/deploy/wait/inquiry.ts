@@ -7,7 +7,7 @@ import { type Clock, within } from '#lib/clock';
 import { messageOf } from '#lib/errors';
 import type { Limiter } from '#lib/limiter';
 import { withEither } from '#lib/signal';
-import { adviceFor, cleanExitAdvice } from '#proto/model/reasons/advice';
+import { adviceFor, cleanExitAdvice } from '#model/reasons/advice';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { ExplanationJson } from '#services/api-types/history';
 import { type Api, hasStatus, path } from '#services/client/api';

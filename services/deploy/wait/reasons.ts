@@ -1,6 +1,6 @@
 /** Reads the reasons of tasks and updates. Docker Engines send only sentences. */
-import { legacyTaskReason, legacyUpdateReason } from '#proto/model/reasons/legacy';
-import type { ReasonCode } from '#proto/model/reasons/sentences';
+import { legacyTaskReason, legacyUpdateReason } from '#model/reasons/legacy';
+import type { ReasonCode } from '#model/reasons/sentences';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 
 type UpdateReasonJson = NonNullable<NonNullable<ServiceJson['UpdateStatus']>['Reason']>;

@@ -1,6 +1,6 @@
 /** Judges a service while its release holds at a step. Pure. */
 import { nsPerMs } from '#lib/time-units';
-import { settings } from '#proto/model/settings/table';
+import { settings } from '#model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { ReleaseJson } from '#services/api-types/edge';
 import {

@@ -7,8 +7,8 @@ import {
   started,
   waitingPatch,
 } from '#manager/tasks/orchestrator/update/status';
+import { statusFor } from '#model/reasons/task';
 import { Service, Task, TaskState, TaskStatus } from '#proto/gen/swarm';
-import { statusFor } from '#proto/model/reasons/task';
 import { serviceJson } from '#services/api/convert/service';
 import { taskJson } from '#services/api/convert/task';
 import type { ServiceJson } from '#services/api-types/cluster';

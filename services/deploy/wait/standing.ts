@@ -1,8 +1,8 @@
 /** Says how a service stands at one moment, by its tasks. Pure; `watch.ts` adds what takes time. */
 
-import type { ReasonCode } from '#proto/model/reasons/sentences';
-import { isDependency } from '#proto/model/reasons/task';
-import { lostExitCode } from '#proto/model/runtimes';
+import type { ReasonCode } from '#model/reasons/sentences';
+import { isDependency } from '#model/reasons/task';
+import { lostExitCode } from '#model/service/runtimes';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import {
   awaitsPrimary,

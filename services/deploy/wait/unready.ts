@@ -1,6 +1,6 @@
 /** Gives each task that fails its ready check as much time as an update would. Pure. */
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
 import type { Observation } from './observe.ts';
 import type { Problem } from './standing.ts';
 

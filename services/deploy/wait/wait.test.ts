@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { describe, test } from 'node:test';
-import { sentenceOf } from '#proto/model/reasons/sentences';
-import { lostExitCode } from '#proto/model/runtimes';
-import { settings } from '#proto/model/settings/table';
+import { sentenceOf } from '#model/reasons/sentences';
+import { lostExitCode } from '#model/service/runtimes';
+import { settings } from '#model/settings/table';
 import type { Context } from '#services/cli/context';
 import { type Api, ApiError } from '#services/client/api';
 import type { Client } from '#services/client/client';

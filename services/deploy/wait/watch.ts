@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { nsPerMs } from '#lib/time-units';
-import { stoppedFirstNote } from '#proto/model/reasons/sentences';
+import { stoppedFirstNote } from '#model/reasons/sentences';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { hasEnded, hasFailed, isJob, mayComplete, rolloutOf } from './convergence.ts';
 import { nextRunText } from './display.ts';

@@ -2,9 +2,9 @@
 
 import { formatIpBlock, ipBlockCovers, ipBlocksOverlap, requireIpv4Block } from '#lib/ip/ip-block';
 import { oracleChains } from '#machine/network/firewall/oracle-rules';
-import { defaultGatewayRange, ipv4Blocks } from '#proto/model/mesh/gateway-range';
-import { isProviderAddress, newAddressAdvice } from '#proto/model/mesh/node-addresses';
-import { type Claim, type Clash, clashesOf, clashKind } from '#proto/model/node/clashes';
+import { type Claim, type Clash, clashesOf, clashKind } from '#model/network/clashes';
+import { defaultGatewayRange, ipv4Blocks } from '#model/network/gateway-range';
+import { isProviderAddress, newAddressAdvice } from '#model/network/node-addresses';
 import { findingIn } from '../finding.ts';
 import type { Facts, Finding } from '../types.ts';
 

@@ -1,8 +1,8 @@
 /** Checks what the machine offers containers: kernel, cgroups, disk, clock and links. Pure. */
 import { installCommandFor, packagesCommand } from '#lib/process/packages';
 import { needsNetavark, versionProblem } from '#machine/builds/buildah/version';
-import { isKernelCode, kernelFeatures } from '#proto/model/reasons/kernel-features';
-import type { CodedWarning, LackCode } from '#proto/model/reasons/lacks';
+import { isKernelCode, kernelFeatures } from '#model/reasons/kernel-features';
+import type { CodedWarning, LackCode } from '#model/reasons/lacks';
 import { adviceOn, findingIn, problemIn } from '../finding.ts';
 import { swarmLink } from '../ports.ts';
 import type { Facts, Finding } from '../types.ts';

@@ -1,6 +1,6 @@
 /** Shows the leader's list of problems and its advice as findings. Pure. */
 
-import { clashKind } from '#proto/model/node/clashes';
+import { clashKind } from '#model/network/clashes';
 import { adviceOn, findingIn } from '../finding.ts';
 import type { Facts, Finding, Listed, Topic } from '../types.ts';
 

@@ -1,7 +1,7 @@
 /** Checks the node's membership, and section 7 of the CIS Docker Benchmark on managers. Pure. */
 
 import { isPublicAddress } from '#lib/ip/public-address';
-import { type CodedWarning, messagesOf } from '#proto/model/reasons/lacks';
+import { type CodedWarning, messagesOf } from '#model/reasons/lacks';
 import { adviceOn, problemIn } from '../finding.ts';
 import type { Facts, Finding, SwarmSettings } from '../types.ts';
 import { warningsOf } from '../warnings.ts';

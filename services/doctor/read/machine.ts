@@ -29,7 +29,7 @@ import { parseResolvConf } from '#machine/network/resolver/resolv-conf';
 import { findWrongSysctls, nodeSysctls } from '#machine/network/sandbox/sysctls';
 import type { IpFamily } from '#machine/network/types';
 import { wireguardLink } from '#machine/network/wireguard/numbers';
-import { messagesOf, probeTimeouts } from '#proto/model/reasons/lacks';
+import { messagesOf, probeTimeouts } from '#model/reasons/lacks';
 import { netnsDirectory, takeoverFilePath } from '#services/node/paths';
 import { copyPrograms, type Disk, type Entrance, type Link, type Machine } from '../types.ts';
 import { readBuilder } from './builder.ts';

@@ -4,8 +4,8 @@ import type { AssignedTask } from '#agent/worker/worker';
 import { msPerSecond } from '#lib/time-units';
 import type { ResolverCounters } from '#machine/network/resolver/types';
 import type { NetworkReport } from '#machine/network/table-source';
+import { taskStates, taskStateText } from '#model/base/task-state';
 import type { NetworkTable } from '#proto/gen/shoal';
-import { taskStates, taskStateText } from '#proto/model/task-state';
 import { type Family, family, type Value } from '../family.ts';
 
 export interface AgentState {

@@ -1,10 +1,10 @@
 /** Metrics of the certificates of routes. Only the leader serves them. */
 import { msPerSecond } from '#lib/time-units';
 import type { ReadTx } from '#manager/state/store/types';
+import { msOfTimestamp } from '#model/base/time';
+import { certifiedHosts } from '#model/dashboard/site';
+import { certificateOf } from '#model/edge/certificates';
 import { type HostCertificate, HostCertificateIssuer } from '#proto/gen/swarm';
-import { certifiedHosts } from '#proto/model/dashboard/site';
-import { certificateOf } from '#proto/model/edge/certificates';
-import { msOfTimestamp } from '#proto/model/time';
 import { enumLabel, type Family, perItem } from '../family.ts';
 
 type Certificates = readonly HostCertificate[];

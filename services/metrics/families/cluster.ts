@@ -6,6 +6,10 @@ import { slices } from '#lib/slices';
 import { nsPerSecond } from '#lib/time-units';
 import { listStatusesInTurns } from '#manager/control/service/status';
 import type { ReadTx } from '#manager/state/store/types';
+import { isWanted, observedState, taskStates, taskStateText } from '#model/base/task-state';
+import { followStatusOf } from '#model/images/follow';
+import { openRelease } from '#model/release/release';
+import { serviceModeOf } from '#model/service/defaults';
 import {
   type ListServiceStatusesResponseServiceStatus,
   type Node,
@@ -18,10 +22,6 @@ import {
   TaskState,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { followStatusOf } from '#proto/model/images/follow';
-import { openRelease } from '#proto/model/release/release';
-import { serviceModeOf } from '#proto/model/spec-defaults';
-import { isWanted, observedState, taskStates, taskStateText } from '#proto/model/task-state';
 import { enumLabel, type Family, family, type Labels, type Sample, type Value } from '../family.ts';
 import { serviceLabels } from './labels.ts';
 

@@ -1,6 +1,7 @@
 /** Labels that several families share, so that queries can join them. */
+
+import { stackOf } from '#model/access/roles';
 import type { Annotations } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
 import type { Labels } from '../family.ts';
 
 /** Docker's limit for the name of a service, which begins with the name of its stack. */

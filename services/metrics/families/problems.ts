@@ -1,8 +1,8 @@
 /** The open problems of the swarm, as `shoal status` lists them. Only the leader has these. */
 import { msPerSecond } from '#lib/time-units';
+import { msOfTimestamp } from '#model/base/time';
+import { severityText, viewerCause } from '#model/problems/open';
 import { type Problem, ProblemSeverity } from '#proto/gen/swarm';
-import { severityText, viewerCause } from '#proto/model/problems';
-import { msOfTimestamp } from '#proto/model/time';
 import { type Family, family } from '../family.ts';
 
 export const problemFamilies: readonly Family<readonly Problem[]>[] = [

@@ -1,6 +1,6 @@
 /** How often the roles have moved. The counts are stored, so a new leader continues them. */
 import type { ReadTx } from '#manager/state/store/types';
-import { reasonsByRole, roleChanges } from '#proto/model/events/role-changes';
+import { reasonsByRole, roleChanges } from '#model/events/role-changes';
 import { type Family, family, type Sample } from '../family.ts';
 import { serviceLabels } from './labels.ts';
 

@@ -2,6 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/state/store/testing/test-store';
+import { backupTargets } from '#model/backups/targets';
+import { timestampOfMs } from '#model/base/time';
+import { putOperation } from '#model/volumes/operations';
+import { putTracked } from '#model/volumes/tracked';
 import {
   Backup,
   BackupTarget,
@@ -10,10 +14,6 @@ import {
   VolumeOperation,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { backupTargets } from '#proto/model/backups/targets';
-import { timestampOfMs } from '#proto/model/time';
-import { putOperation } from '#proto/model/volumes/operations';
-import { putTracked } from '#proto/model/volumes/tracked';
 import { renderFamily } from '../family.ts';
 import { readStorage, storageFamilies } from './storage.ts';
 

@@ -2,6 +2,8 @@
 import { msPerSecond } from '#lib/time-units';
 import { backupCoverage } from '#manager/data/backups/coverage';
 import type { ReadTx } from '#manager/state/store/types';
+import { msOfTimestamp } from '#model/base/time';
+import { isOpen, volumeOperations } from '#model/volumes/operations';
 import {
   type Backup,
   type BackupStatus,
@@ -11,8 +13,6 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
-import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
 import { enumLabel, type Family, family, perItem, type Sample } from '../family.ts';
 
 export interface StorageState extends Omit<BackupStatus, 'omissions' | 'conditions'> {

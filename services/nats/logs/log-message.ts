@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { must } from '#lib/assert';
 import { isObject } from '#lib/objects';
-import { type LineRun, lastTimeOf } from '#proto/model/logging/line-run';
+import { type LineRun, lastTimeOf } from '#model/logging/line-run';
 import type { ArchivedTask } from '#services/api/archive/types';
 import type { Message } from '../broker.ts';
 import { fieldsOf, isRecordOf, isTaskOf, taskSubject } from '../messages.ts';

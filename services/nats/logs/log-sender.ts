@@ -8,13 +8,13 @@ import { type LogCallsDeps, readTaskLog } from '#agent/logs/task-log';
 import { sleep } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Pace } from '#machine/logs/drivers/pace';
+import { runBytes } from '#model/logging/line-run';
 import {
   createLogSelection,
   createTaskLogRequest,
   LogLineKind,
   type TaskLogLine,
 } from '#proto/gen/shoal';
-import { runBytes } from '#proto/model/logging/line-run';
 import type { ArchivedTask } from '#services/api/archive/types';
 import { lingerMs, logBatchBytesMax } from '../limits.ts';
 import type { Attempt } from '../link.ts';

@@ -3,9 +3,9 @@
 import type { AssignedTask } from '#agent/worker/worker';
 import { withEither } from '#lib/signal';
 import { Pace } from '#machine/logs/drivers/pace';
+import { isTerminal } from '#model/base/task-state';
+import { removedLogMs } from '#model/logging/removed-log';
 import { TaskState } from '#proto/gen/swarm';
-import { removedLogMs } from '#proto/model/logging/removed-log';
-import { isTerminal } from '#proto/model/task-state';
 import { keepsLog } from '#services/api/logs/cluster-logs';
 import type { Link } from '../link.ts';
 import { archivedTask } from '../messages.ts';

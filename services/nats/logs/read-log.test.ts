@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { timeOfLine } from '#proto/model/logging/line-run';
+import { timeOfLine } from '#model/logging/line-run';
 import type { ArchivedLogQuery } from '#services/api/archive/types';
 import { runs } from '#test/support/runs';
 import { messageBytesMax } from '../limits.ts';

@@ -1,5 +1,5 @@
 /** Reads the logs of tasks from the stream `logs`. */
-import { runAfter, timeOfLine } from '#proto/model/logging/line-run';
+import { runAfter, timeOfLine } from '#model/logging/line-run';
 import type {
   ArchivedLogQuery,
   ArchivedTask,

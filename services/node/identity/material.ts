@@ -10,9 +10,9 @@ import { certificateInfo } from '#lib/tls/certificate';
 import { dersOf, pemOf } from '#lib/tls/pem';
 import { chainProblem, isKeyOf, issuerOf } from '#lib/tls/verify';
 import { roleOfUnit } from '#manager/nodes/ca/node-certificate';
+import { issuerInfo } from '#model/cluster/tls-info';
+import { rejoinAdvice } from '#model/node/rejoin';
 import { NodeRole, NodeTLSInfo } from '#proto/gen/swarm';
-import { rejoinAdvice } from '#proto/model/node/rejoin';
-import { issuerInfo } from '#proto/model/tls-info';
 
 /** The contents of the three files. */
 export interface MaterialPem {

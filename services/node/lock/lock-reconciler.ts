@@ -10,7 +10,7 @@ import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { sha256Hex } from '#lib/sha256';
 import type { Store } from '#manager/state/store/types';
-import { unlockKeyOf } from '#proto/model/unlock-key';
+import { unlockKeyOf } from '#model/cluster/unlock-key';
 import type { NodeLock } from './node-lock.ts';
 import type { RaftKeys } from './raft-keys.ts';
 

@@ -1,8 +1,8 @@
 /** Describes this node's membership for `docker info`, from local data only. */
 
 import type { Clock } from '#lib/clock';
+import { gatewayRangeOf } from '#model/network/gateway-range';
 import { NodeRole } from '#proto/gen/swarm';
-import { gatewayRangeOf } from '#proto/model/mesh/gateway-range';
 import type { LocalNodeState, SwarmMembership } from '#services/api/backend';
 import { parseHostPort } from '../address.ts';
 import type { SwarmNode } from '../swarm-node.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
+import type { Lack } from '#model/reasons/lacks';
 import { createTableNode } from '#proto/gen/shoal';
-import type { Lack } from '#proto/model/reasons/lacks';
 import type { SwarmNode } from '../swarm-node.ts';
 import { tryEncryption } from './encryption-trial.ts';
 

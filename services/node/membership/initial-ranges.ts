@@ -3,14 +3,14 @@ import { ShoalError } from '#lib/errors';
 import { type IpBlock, ipBlockCovers, ipBlocksOverlap, parseIpv4Block } from '#lib/ip/ip-block';
 import { specialBlocks } from '#machine/network/addresses/local-block';
 import { firstFreeSubnet } from '#machine/network/subnet-pools';
-import { defaultAddressPools } from '#proto/model/cluster-defaults';
+import { defaultAddressPools } from '#model/cluster/defaults';
 import {
   chooseGatewayRange,
   gatewayBlockPrefix,
   ipv4Blocks,
   isClearOf,
   networksWithin,
-} from '#proto/model/mesh/gateway-range';
+} from '#model/network/gateway-range';
 import type { InitRequest } from '#services/api/backend';
 
 /** For a machine that routes all of 10/8. Bridge networks begin after the first. */

@@ -2,8 +2,8 @@
 import type { Random } from '#lib/random';
 import { refuseExternalCaChange } from '#manager/control/clusters';
 import { updatedRootCa } from '#manager/nodes/ca/rotation/next-root';
+import { clusterSpecWithDefaults } from '#model/cluster/defaults';
 import { CAConfig, type ClusterSpec, EncryptionConfig, type RootCA } from '#proto/gen/swarm';
-import { clusterSpecWithDefaults } from '#proto/model/cluster-defaults';
 import type { InitRequest } from '#services/api/backend';
 import { mergeClusterSpec } from '#services/api/convert/cluster';
 

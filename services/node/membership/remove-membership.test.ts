@@ -11,7 +11,7 @@ import { ModelProxy } from '#machine/edge/testing/model-proxy';
 import { ModelFloating } from '#machine/floating/testing/model-floating';
 import { FakeRuntime } from '#machine/runtime/testing/fake';
 import { LocalVolumes } from '#machine/volumes/volumes';
-import { taskIdLabel } from '#proto/model/task-name';
+import { taskIdLabel } from '#model/base/task-name';
 import { makeContainer } from '#services/api/testing/objects';
 import { NodeLock } from '../lock/node-lock.ts';
 import { pathsOf } from '../paths.ts';

@@ -9,7 +9,7 @@ import { nothingToServe } from '#machine/edge/nothing';
 import type { EdgeProxy } from '#machine/edge/types';
 import { type FloatingHost, noAddresses } from '#machine/floating/types';
 import type { Runtime } from '#machine/runtime/types';
-import { taskIdLabel } from '#proto/model/task-name';
+import { taskIdLabel } from '#model/base/task-name';
 import { certificateName } from '../identity/files.ts';
 import type { NodeLock } from '../lock/node-lock.ts';
 import type { Paths } from '../paths.ts';

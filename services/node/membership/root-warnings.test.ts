@@ -4,6 +4,8 @@ import { must } from '#lib/assert';
 import { seededRandom } from '#lib/random';
 import { createClusterSecurity, rootCaOf } from '#manager/nodes/ca/cluster-security';
 import { updatedRootCa } from '#manager/nodes/ca/rotation/next-root';
+import { timestampOfMs } from '#model/base/time';
+import { expectedTlsInfo } from '#model/cluster/tls-info';
 import {
   CAConfig,
   Cluster,
@@ -12,8 +14,6 @@ import {
   NodeStatus,
   NodeStatusState,
 } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
-import { expectedTlsInfo } from '#proto/model/tls-info';
 import { rootWarnings } from './root-warnings.ts';
 
 const nowMs = Date.UTC(2026, 0, 1);

@@ -16,7 +16,7 @@ import { type Chunks, lengthOf, sliceOf } from '#lib/chunks';
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { nextTurn } from '#lib/slices';
-import { refusedAs } from '#proto/model/reasons/refusals';
+import { refusedAs } from '#model/reasons/refusals';
 
 const magic = Buffer.from('SHOALBAK');
 /** Raise this when older versions cannot read a new format. */

@@ -14,7 +14,7 @@ import type { Random } from '#lib/random';
 import { type DiskState, diskCondition } from '#machine/conditions/disk-state';
 import type { NodeConditions } from '#machine/conditions/node-conditions';
 import { LostEntriesError, WalFailure } from '#manager/state/raft/wal/failure';
-import { nodeCondition } from '#proto/model/node/conditions';
+import { nodeCondition } from '#model/node/conditions';
 
 /** Enough for small changes, such as the removal of the service that fills the disk. */
 const roomBytesMin = 128 * 1024;

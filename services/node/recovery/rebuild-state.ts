@@ -17,11 +17,11 @@ import { createClusterSecurity, rootCaOf } from '#manager/nodes/ca/cluster-secur
 import { stateOfSnapshot } from '#manager/state/store/snapshot';
 import { readers } from '#manager/state/store/state';
 import type { ReadTx } from '#manager/state/store/types';
+import { backupTargets, targetName } from '#model/backups/targets';
+import { timestampOfMs } from '#model/base/time';
+import { rebuildKey, rebuilds } from '#model/rebuild/record';
+import { trackedVolumes } from '#model/volumes/tracked';
 import { Meta, Rebuild, type RebuildStatus, type StoreSnapshot, Version } from '#proto/gen/swarm';
-import { backupTargets, targetName } from '#proto/model/backups/targets';
-import { rebuildKey, rebuilds } from '#proto/model/rebuild';
-import { timestampOfMs } from '#proto/model/time';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 import type { RebuildOptions, TargetRestoreRequest } from '#services/api/target-restore';
 import { restoredState } from './restored-state.ts';
 import { withAccess } from './target-access.ts';

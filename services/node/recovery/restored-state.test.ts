@@ -7,6 +7,10 @@ import { chainProblem } from '#lib/tls/verify';
 import { newCluster } from '#manager/control/cluster-object';
 import { createClusterSecurity, rootCaOf } from '#manager/nodes/ca/cluster-security';
 import { updatedRootCa } from '#manager/nodes/ca/rotation/next-root';
+import { callerBy } from '#model/access/callers';
+import { users } from '#model/access/users';
+import { backupTargets } from '#model/backups/targets';
+import { followedStacks } from '#model/git/followed';
 import {
   BackupTarget,
   CAConfig,
@@ -23,10 +27,6 @@ import {
   UserCertificate,
   UserSpec,
 } from '#proto/gen/swarm';
-import { callerBy } from '#proto/model/access/callers';
-import { users } from '#proto/model/access/users';
-import { backupTargets } from '#proto/model/backups/targets';
-import { followedStacks } from '#proto/model/git/followed';
 import { restoredState } from './restored-state.ts';
 
 const random = seededRandom(1);

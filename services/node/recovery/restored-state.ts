@@ -8,6 +8,14 @@ import { newId } from '#lib/ids';
 import { ipBlocksOverlap, requireIpv4Block } from '#lib/ip/ip-block';
 import type { Random } from '#lib/random';
 import { nodeCertificateExpiryMs, signerOf, textOf } from '#manager/nodes/ca/cluster-signer';
+import { users } from '#model/access/users';
+import { backupTargets } from '#model/backups/targets';
+import { timestampOfMs } from '#model/base/time';
+import { addressMoves } from '#model/edge/floating';
+import { followedStacks, paused } from '#model/git/followed';
+import { gatewayRangeOf, ipv4Blocks, networksWithin } from '#model/network/gateway-range';
+import { rebuilds } from '#model/rebuild/record';
+import { isOpen, volumeOperations } from '#model/volumes/operations';
 import {
   type Cluster,
   Meta,
@@ -22,14 +30,6 @@ import {
   Version,
   VolumeOperationKind,
 } from '#proto/gen/swarm';
-import { users } from '#proto/model/access/users';
-import { backupTargets } from '#proto/model/backups/targets';
-import { addressMoves } from '#proto/model/edge/floating';
-import { followedStacks, paused } from '#proto/model/git/followed';
-import { gatewayRangeOf, ipv4Blocks, networksWithin } from '#proto/model/mesh/gateway-range';
-import { rebuilds } from '#proto/model/rebuild';
-import { timestampOfMs } from '#proto/model/time';
-import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
 import { type Bootstrapped, bootstrapIdentity } from '../identity/bootstrap.ts';
 import type { Material } from '../identity/material.ts';
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '#lib/random';
+import { backupTargets } from '#model/backups/targets';
 import {
   BackupTarget,
   BackupTargetSpec,
@@ -8,7 +9,6 @@ import {
   SecretSpec,
   StoreSnapshot,
 } from '#proto/gen/swarm';
-import { backupTargets } from '#proto/model/backups/targets';
 import { type Access, withAccess } from './target-access.ts';
 
 const spec = BackupTargetSpec.create({

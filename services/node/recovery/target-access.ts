@@ -6,6 +6,8 @@ import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import { passwordOf } from '#lib/restic/credentials';
 import type { Snapshot } from '#lib/restic/types';
+import { backupTargets, targetName } from '#model/backups/targets';
+import { timestampOfMs } from '#model/base/time';
 import {
   Annotations,
   type BackupTarget,
@@ -16,8 +18,6 @@ import {
   type StoreSnapshot,
   Version,
 } from '#proto/gen/swarm';
-import { backupTargets, targetName } from '#proto/model/backups/targets';
-import { timestampOfMs } from '#proto/model/time';
 import type { TargetRestoreRequest } from '#services/api/target-restore';
 
 export type Access = Pick<TargetRestoreRequest, 'url' | 'password' | 'credentials'>;

@@ -15,6 +15,10 @@ import type { Images } from '#machine/images/types';
 import { context, serviceSpec } from '#manager/control/testing/fixture';
 import { imageBackups } from '#manager/data/backups/images/restore';
 import { BackupSite, hourMs, minuteMs } from '#manager/data/backups/testing/site';
+import { savedImages } from '#model/backups/saved-images';
+import { accessOf, putTarget } from '#model/backups/targets';
+import { timestampOfMs } from '#model/base/time';
+import { builtLabel } from '#model/images/built';
 import { FindImageRequest, ImageLocation } from '#proto/gen/shoal';
 import {
   Annotations,
@@ -25,10 +29,6 @@ import {
   Service,
   TaskSpec,
 } from '#proto/gen/swarm';
-import { savedImages } from '#proto/model/backups/saved-images';
-import { accessOf, putTarget } from '#proto/model/backups/targets';
-import { builtLabel } from '#proto/model/images/built';
-import { timestampOfMs } from '#proto/model/time';
 import { makeImage } from '#services/api/testing/objects';
 import { runs } from '#test/support/runs';
 import { TargetImages } from './target-images.ts';

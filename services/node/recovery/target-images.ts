@@ -18,8 +18,8 @@ import { documentBytesMax, parseManifest } from '#machine/images/registry-client
 import type { ImageSource } from '#machine/images/registry-client/registry';
 import type { Images } from '#machine/images/types';
 import type { ImageBlob, ImageFiles, ImageOnNode } from '#manager/data/backups/images/types';
+import { digestIn } from '#model/backups/saved-images';
 import type { SavedImage } from '#proto/gen/swarm';
-import { digestIn } from '#proto/model/backups/saved-images';
 
 export interface TargetImagesOptions {
   readonly clusterId: string;

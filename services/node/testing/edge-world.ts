@@ -12,6 +12,9 @@ import { addCluster, serviceSpec } from '#manager/control/testing/fixture';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import { LeaderEdge } from '#manager/traffic/edge/edge';
 import { listRoutes } from '#manager/traffic/edge/route-status';
+import { timestampOfMs } from '#model/base/time';
+import { hostCertificates } from '#model/edge/certificates';
+import { ownLevel } from '#model/levels/table';
 import {
   AgentService,
   NetworkTable,
@@ -30,9 +33,6 @@ import {
   type RouteStatus,
   Service,
 } from '#proto/gen/swarm';
-import { hostCertificates } from '#proto/model/edge/certificates';
-import { ownLevel } from '#proto/model/levels/table';
-import { timestampOfMs } from '#proto/model/time';
 
 export const host = 'shop.test';
 export const keysPath = '/data/worker/edge';

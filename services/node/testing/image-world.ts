@@ -16,6 +16,7 @@ import type { ImageInfo, Images } from '#machine/images/types';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import { ImageDirectory } from '#manager/tasks/images/directory';
 import { BlobTransfers } from '#manager/tasks/images/transfers';
+import { ownLevel } from '#model/levels/table';
 import type { ImageLocation } from '#proto/gen/shoal';
 import {
   Annotations,
@@ -32,7 +33,6 @@ import {
   TaskSpec,
   TaskState,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
 import { makeImage } from '#services/api/testing/objects';
 
 export const context: CallContext = {

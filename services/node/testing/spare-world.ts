@@ -14,6 +14,7 @@ import { ImageDirectory } from '#manager/tasks/images/directory';
 import { SpareKeeper, settleMs } from '#manager/tasks/images/spare-keeper';
 import { TagKeeper } from '#manager/tasks/images/tag-keeper';
 import { BlobTransfers } from '#manager/tasks/images/transfers';
+import { ownLevel } from '#model/levels/table';
 import { type ImageLocation, LocateImageRequest } from '#proto/gen/shoal';
 import {
   Annotations,
@@ -28,7 +29,6 @@ import {
   ServiceSpec,
   TaskSpec,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
 import { context } from './image-world.ts';
 
 export class SpareWorld {

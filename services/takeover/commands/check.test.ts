@@ -3,8 +3,8 @@ import { readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { durationOfMs } from '#model/base/time';
 import { Driver, HealthConfig, type StoreSnapshot } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { type Answers, shoal } from '#services/cli/testing/shoal';
 import type { TakeoverContext } from '../context.ts';
 import {

@@ -2,10 +2,10 @@
 
 import { sum } from '#lib/collections';
 import { counted } from '#lib/text/human';
+import { stackOf } from '#model/access/roles';
+import { isPredefined } from '#model/network/network';
+import { isJob } from '#model/service/iteration';
 import { NodeRole } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { isPredefined } from '#proto/model/network';
-import { isJob } from '#proto/model/revision/iteration';
 import type { TakeoverContext } from '../context.ts';
 import { type Finding, findingJson, isBlocking } from '../finding.ts';
 import type { ReportFlags } from '../flags.ts';

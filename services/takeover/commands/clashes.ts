@@ -4,10 +4,10 @@
  */
 import { messageOf } from '#lib/errors';
 import { areInConflict } from '#manager/control/service/ports';
+import { httpPort, httpsPort } from '#model/edge/routes';
+import { isMesh } from '#model/network/network';
+import { settings } from '#model/settings/table';
 import { type PortConfig, PortConfigProtocol, type Service } from '#proto/gen/swarm';
-import { httpPort, httpsPort } from '#proto/model/edge/routes';
-import { isMesh } from '#proto/model/network';
-import { settings } from '#proto/model/settings/table';
 import { port as portCodec } from '#services/api/convert/spec/common';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { Finding } from '../finding.ts';

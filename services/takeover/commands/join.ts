@@ -1,8 +1,8 @@
 /** `shoal takeover join`: brings one node of Docker's swarm into Shoal, with the same node id. */
 
 import { join as joinPath, resolve } from 'node:path';
-import { taskIdLabel } from '#proto/model/task-name';
-import { parseUnlockKey } from '#proto/model/unlock-key';
+import { taskIdLabel } from '#model/base/task-name';
+import { parseUnlockKey } from '#model/cluster/unlock-key';
 import type { ContainerSummaryJson, InfoJson } from '#services/api-types/node';
 import type { Client } from '#services/client/client';
 import { formatHostPort, parseHostPort } from '#services/node/address';

@@ -1,7 +1,7 @@
 /** `shoal takeover plan`: shows the groups, their order, and what the move of each takes. */
 
 import { counted, humanSize } from '#lib/text/human';
-import { hostnameOf } from '#proto/model/node/basics';
+import { hostnameOf } from '#model/node/basics';
 import type { TakeoverContext } from '../context.ts';
 import { type Finding, findingJson } from '../finding.ts';
 import type { ReportFlags } from '../flags.ts';

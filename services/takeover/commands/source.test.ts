@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { renderUnlockKey } from '#proto/model/unlock-key';
+import { renderUnlockKey } from '#model/cluster/unlock-key';
 import type { TakeoverContext } from '../context.ts';
 import { connectEngine } from '../engine.ts';
 import { type SampleEngine, withEngine } from '../state/testing/sample-engine.ts';

@@ -2,7 +2,7 @@
 
 import { join, resolve } from 'node:path';
 import { isShoalError, refusal, unlessCode } from '#lib/errors';
-import { parseUnlockKey } from '#proto/model/unlock-key';
+import { parseUnlockKey } from '#model/cluster/unlock-key';
 import type { InfoJson } from '#services/api-types/node';
 import type { Client } from '#services/client/client';
 import { NotYet, until } from '#services/client/wait';

@@ -3,7 +3,7 @@
 import { isSystemError } from '#lib/disk/problem';
 import { messageOf } from '#lib/errors';
 import { readTextFile } from '#lib/files/read-text';
-import { parseUnlockKey, unlockKeyIn } from '#proto/model/unlock-key';
+import { parseUnlockKey, unlockKeyIn } from '#model/cluster/unlock-key';
 import type { TakeoverContext } from '../context.ts';
 import { isLocked } from '../state/read-member.ts';
 

@@ -1,6 +1,7 @@
 /** Judges each group as `move` would, from Docker's stored state, which needs no Engine. Pure. */
+
+import { isTerminal, observedState } from '#model/base/task-state';
 import type { StoreSnapshot, Task } from '#proto/gen/swarm';
-import { isTerminal, observedState } from '#proto/model/task-state';
 import { nodeJson } from '#services/api/convert/node';
 import { serviceJson } from '#services/api/convert/service';
 import { taskJson } from '#services/api/convert/task';

@@ -1,6 +1,7 @@
 /** Converts the settings of the swarm, and finds those that Shoal cannot carry on. */
+
+import { validateClusterSpec, validateDataPathPort } from '#model/checks/cluster';
 import type { Cluster } from '#proto/gen/swarm';
-import { validateClusterSpec, validateDataPathPort } from '#proto/model/validate/cluster';
 import type { Finding } from '../finding.ts';
 import { blocks, type Converted, refusals, type Subject } from './findings.ts';
 import { labelFindings } from './labels.ts';

@@ -5,9 +5,9 @@
 
 import type { NodeLookup } from '#manager/state/places/places';
 import type { ReadTx } from '#manager/state/store/types';
+import { isRunning } from '#model/base/task-state';
+import { isOwnKind } from '#model/stored/kinds';
 import { type Resource, type Service, StoreSnapshot, type Task } from '#proto/gen/swarm';
-import { isOwnKind } from '#proto/model/stored/kinds';
-import { isRunning } from '#proto/model/task-state';
 import { type Finding, isBlocking } from '../finding.ts';
 import type { Inventory } from '../node/steps.ts';
 import { convertCluster } from './cluster.ts';

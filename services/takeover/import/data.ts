@@ -1,6 +1,7 @@
 /** Checks secrets, configs and cluster volumes, which need no conversion. */
+
+import { validateConfigSpec, validateSecretSpec } from '#model/checks/data';
 import type { Config, Secret, Volume } from '#proto/gen/swarm';
-import { validateConfigSpec, validateSecretSpec } from '#proto/model/validate/data';
 import type { Finding } from '../finding.ts';
 import { blocks, refusals, subjectOf } from './findings.ts';
 import { labelFindings } from './labels.ts';

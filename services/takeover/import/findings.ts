@@ -3,9 +3,9 @@
  * merge the equal findings of many objects.
  */
 
+import type { Harm } from '#model/base/finding';
+import { refusalOf } from '#model/base/validate';
 import type { Annotations } from '#proto/gen/swarm';
-import type { Harm } from '#proto/model/findings/finding';
-import { refusalOf } from '#proto/model/validate/common';
 import type { Finding, ObjectKind } from '../finding.ts';
 
 export interface Subject {

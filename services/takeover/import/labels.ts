@@ -1,5 +1,5 @@
 /** Finds labels that meant nothing to Docker and are settings of Shoal. */
-import { type Carrier, type Labels, settingsOn } from '#proto/model/settings/table';
+import { type Carrier, type Labels, settingsOn } from '#model/settings/table';
 import type { Finding } from '../finding.ts';
 import { differs, type Subject } from './findings.ts';
 

@@ -1,11 +1,11 @@
 /** Finds the mounts of a service that have other contents after its move. */
 import { isSocketDirectory, isSocketPath, isVolumesPath } from '#machine/volumes/node-paths';
+import { isGlobal } from '#model/service/defaults';
+import { isJob } from '#model/service/iteration';
+import { settings } from '#model/settings/table';
+import { dockerRoot, isContainerFilesPath } from '#model/volumes/engine-paths';
+import { awaitedFoldersOf } from '#model/volumes/folders';
 import { type Mount, MountType, type Service, Task, type TaskSpec } from '#proto/gen/swarm';
-import { isJob } from '#proto/model/revision/iteration';
-import { settings } from '#proto/model/settings/table';
-import { isGlobal } from '#proto/model/spec-defaults';
-import { dockerRoot, isContainerFilesPath } from '#proto/model/volumes/engine-paths';
-import { awaitedFoldersOf } from '#proto/model/volumes/folders';
 import type { Finding } from '../finding.ts';
 import { differs, subjectOf } from './findings.ts';
 

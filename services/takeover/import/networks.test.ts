@@ -4,6 +4,8 @@ import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { allocateNetwork } from '#manager/tasks/allocator/network/allocate';
 import { Releases } from '#manager/tasks/allocator/releases';
+import { gatewayRangeOf } from '#model/network/gateway-range';
+import { isEncrypted, vniOf, vniOption } from '#model/network/network';
 import {
   Driver,
   IPAMConfig,
@@ -12,8 +14,6 @@ import {
   NetworkSpec,
   NodeStatus,
 } from '#proto/gen/swarm';
-import { gatewayRangeOf } from '#proto/model/mesh/gateway-range';
-import { isEncrypted, vniOf, vniOption } from '#proto/model/network';
 import { findingJson } from '../finding.ts';
 import type { Inventory } from '../node/steps.ts';
 import { convertState } from './convert.ts';

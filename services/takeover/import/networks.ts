@@ -7,18 +7,10 @@ import type { ReadTx } from '#manager/state/store/types';
 import { gatewayIpam } from '#manager/tasks/allocator/network/allocate';
 import { allocateSubnets, gatewayOf } from '#manager/tasks/allocator/network/subnets';
 import { Releases } from '#manager/tasks/allocator/releases';
-import {
-  Annotations,
-  Driver,
-  type IPAMConfig,
-  IPAMConfigAddressFamily,
-  IPAMOptions,
-  Network,
-  NetworkSpec,
-  type StoreSnapshot,
-} from '#proto/gen/swarm';
-import { chooseGatewayRange, ipv4Blocks } from '#proto/model/mesh/gateway-range';
-import { encryptedTunnelPort, wireguardPort } from '#proto/model/mesh/tunnel-ports';
+import { validateNetworkSpec } from '#model/checks/network';
+import { networkWarnings } from '#model/checks/warnings';
+import { chooseGatewayRange, ipv4Blocks } from '#model/network/gateway-range';
+import { networksOfNodes } from '#model/network/machine-addresses';
 import {
   driverOf,
   ingressNetworkName,
@@ -29,10 +21,18 @@ import {
   normalizeOptions,
   overlayDriver,
   vniOption,
-} from '#proto/model/network';
-import { networksOfNodes } from '#proto/model/node/addresses';
-import { validateNetworkSpec } from '#proto/model/validate/network';
-import { networkWarnings } from '#proto/model/validate/warnings';
+} from '#model/network/network';
+import { encryptedTunnelPort, wireguardPort } from '#model/network/tunnel-ports';
+import {
+  Annotations,
+  Driver,
+  type IPAMConfig,
+  IPAMConfigAddressFamily,
+  IPAMOptions,
+  Network,
+  NetworkSpec,
+  type StoreSnapshot,
+} from '#proto/gen/swarm';
 import type { Finding } from '../finding.ts';
 import type { Inventory } from '../node/steps.ts';
 import { blocks, type Converted, differs, refusals, subjectOf } from './findings.ts';

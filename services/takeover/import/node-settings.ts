@@ -12,9 +12,9 @@ import {
   ipBlockSize,
   parseIpBlock,
 } from '#lib/ip/ip-block';
+import { deepEqual } from '#model/base/equal';
+import { driverOf } from '#model/network/network';
 import { Driver, IPAMConfig, IPAMOptions, type NetworkSpec } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { driverOf } from '#proto/model/network';
 import type { Inventory, NetworkSettings } from '../node/steps.ts';
 
 export type Merged =

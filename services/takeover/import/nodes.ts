@@ -1,7 +1,8 @@
 /** Converts nodes. Each is down until its shoald joins, so that no task is sent to it before. */
+
+import { validateNodeSpec } from '#model/checks/node';
+import { hostnameOf } from '#model/node/basics';
 import { type Node, NodeStatus, NodeStatusState } from '#proto/gen/swarm';
-import { hostnameOf } from '#proto/model/node/basics';
-import { validateNodeSpec } from '#proto/model/validate/node';
 import type { Finding } from '../finding.ts';
 import { blocks, type Converted, refusals } from './findings.ts';
 import { labelFindings } from './labels.ts';

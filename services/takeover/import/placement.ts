@@ -5,6 +5,13 @@ import { placementCheck } from '#manager/tasks/orchestrator/placement';
 import { pluginFilter } from '#manager/tasks/scheduler/filters/plugin';
 import { NodeInfo } from '#manager/tasks/scheduler/node-info';
 import { Pipeline } from '#manager/tasks/scheduler/pipeline';
+import { isActive, isRunning } from '#model/base/task-state';
+import { logDrivers } from '#model/logging/log-driver';
+import { attachmentsOf } from '#model/network/network';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { sentenceOf } from '#model/reasons/sentences';
+import { isGlobal } from '#model/service/defaults';
+import { isJob } from '#model/service/iteration';
 import {
   NetworkAttachment,
   Node,
@@ -14,13 +21,6 @@ import {
   type Service,
   Task,
 } from '#proto/gen/swarm';
-import { logDrivers } from '#proto/model/logging/log-driver';
-import { attachmentsOf } from '#proto/model/network';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { sentenceOf } from '#proto/model/reasons/sentences';
-import { isJob } from '#proto/model/revision/iteration';
-import { isGlobal } from '#proto/model/spec-defaults';
-import { isActive, isRunning } from '#proto/model/task-state';
 import type { Finding } from '../finding.ts';
 import { blocks, differs, subjectOf } from './findings.ts';
 import { isLinux } from './nodes.ts';

@@ -9,6 +9,8 @@ import { Allocator } from '#manager/tasks/allocator/allocator';
 import { Releases } from '#manager/tasks/allocator/releases';
 import { Orchestrator } from '#manager/tasks/orchestrator/orchestrator';
 import { Scheduler } from '#manager/tasks/scheduler/scheduler';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { firstIteration } from '#model/service/iteration';
 import {
   NodeStatus,
   NodeStatusState,
@@ -20,8 +22,6 @@ import {
   type TakeoverPlace,
   TaskState,
 } from '#proto/gen/swarm';
-import { firstIteration } from '#proto/model/revision/iteration';
-import { isTerminal, observedState } from '#proto/model/task-state';
 import { findingJson } from '../finding.ts';
 import { convertState } from './convert.ts';
 import { service, swarm, task } from './testing/docker-swarm.ts';

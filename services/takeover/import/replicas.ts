@@ -6,6 +6,10 @@ import { learn } from '#manager/state/places/learn';
 import type { NodeLookup } from '#manager/state/places/places';
 import { shouldRestart } from '#manager/tasks/orchestrator/restart/policy';
 import { groupSlots, type Slot, slotKeyText } from '#manager/tasks/orchestrator/slot';
+import { isTerminal, isWanted, observedState } from '#model/base/task-state';
+import { isGlobal, serviceModeOf } from '#model/service/defaults';
+import { isJob, isOfIteration } from '#model/service/iteration';
+import { replicaVolumes, replicaVolumesKey } from '#model/volumes/replica-volumes';
 import {
   Endpoint,
   type Node,
@@ -17,10 +21,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { isJob, isOfIteration } from '#proto/model/revision/iteration';
-import { isGlobal, serviceModeOf } from '#proto/model/spec-defaults';
-import { isTerminal, isWanted, observedState } from '#proto/model/task-state';
-import { replicaVolumes, replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
 import type { Inventory } from '../node/steps.ts';
 import { nameOf } from './findings.ts';
 

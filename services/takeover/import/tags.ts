@@ -1,7 +1,7 @@
 /** Finds the services whose tag means other images on different nodes. */
 import { shortId } from '#lib/text/human';
+import { normalImageName } from '#model/updates/lists';
 import type { Service } from '#proto/gen/swarm';
-import { normalImageName } from '#proto/model/revision/lists';
 import type { Finding } from '../finding.ts';
 import type { Inventory } from '../node/steps.ts';
 import { differs, subjectOf } from './findings.ts';

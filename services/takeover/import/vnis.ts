@@ -4,8 +4,8 @@
  * Shoal's allocator counts up from there, so that both systems can go on creating networks.
  */
 import { must } from '#lib/assert';
+import { vniOption } from '#model/network/network';
 import type { Network } from '#proto/gen/swarm';
-import { vniOption } from '#proto/model/network';
 
 const middle = 2 ** 23;
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import { shortfallOf } from './compare.ts';
 import { moveGroups } from './move.ts';
 import { isStarting } from './tasks.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import type { Finding as SharedFinding } from '#proto/model/findings/finding';
+import type { Finding as SharedFinding } from '#model/base/finding';
 import type { Finding } from '../finding.ts';
 import { differs } from '../import/findings.ts';
 import { agreeToFinish } from './finish-harms.ts';

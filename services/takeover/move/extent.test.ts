@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import { stackLabel } from '#services/service-spec/stack-labels';
 import { moveGroups } from './move.ts';
 import { answering, assertRunsIn, attempt, settled, timeoutMs } from './testing/shop.ts';

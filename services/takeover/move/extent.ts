@@ -1,6 +1,6 @@
 /** Tells the operator when a move stops more than was named. */
 
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import { stackLabel } from '#services/service-spec/stack-labels';
 import { listed } from '../listed.ts';
 import type { Group } from '../plan/types.ts';

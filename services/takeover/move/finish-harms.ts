@@ -1,6 +1,6 @@
 /** Finds the harm that the end of a takeover does, and gets the operator's consent. */
 import { warningLine } from '#lib/text/warning';
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import type { NodeJson } from '#services/api-types/cluster';
 import { withSubject } from '../finding.ts';
 import { requireNothing } from '../finish.ts';

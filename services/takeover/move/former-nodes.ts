@@ -3,7 +3,7 @@
  * node, and starts on another if that one cannot take it. Pure.
  */
 import { fullName } from '#machine/images/match';
-import { isDataPath } from '#proto/model/volumes/data-mounts';
+import { isDataPath } from '#model/volumes/data-mounts';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { Inventory } from '../node/steps.ts';
 import type { GroupRecord, Tie } from '../record.ts';

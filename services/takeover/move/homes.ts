@@ -1,5 +1,5 @@
 /** Follows on which node each replica has its volumes. Pure. */
-import { isNodeLocal } from '#proto/model/volumes/data-mounts';
+import { isNodeLocal } from '#model/volumes/data-mounts';
 import type { TaskJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import type { GroupRecord, Homes } from '../record.ts';

@@ -1,5 +1,5 @@
 /** Finds the harm that the moves of groups do. Pure. */
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import { withSubject } from '../finding.ts';
 import { harmsOf } from '../plan/blockers.ts';
 import type { Group } from '../plan/types.ts';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import { blocks } from '../import/findings.ts';
 import type { UnsharedVolume } from '../node/steps.ts';
 import { problemsIn } from './compare.ts';

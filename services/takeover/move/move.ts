@@ -10,7 +10,7 @@
  */
 
 import { messageOf } from '#lib/errors';
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import type { Group } from '../plan/types.ts';
 import { pruneWarning } from '../pruning.ts';
 import type { GroupRecord, Versioned } from '../record.ts';

@@ -1,8 +1,8 @@
 /** The specs that a move writes to Docker, and the places that it gives to Shoal. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { replicaVolumes } from '#model/volumes/replica-volumes';
 import { Node, Service, StoreSnapshot } from '#proto/gen/swarm';
-import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { serviceSpec } from '#services/api/convert/spec/service-spec';
 import { renumbered } from './homes.ts';
 import { parkedSpec, restoredSpec, returningSpec } from './parking.ts';

@@ -1,7 +1,7 @@
 /** The specs with which Docker keeps a service stopped, and starts it again. Pure. */
 
 import { exactInteger, parseExact, stringifyExact } from '#lib/text/exact-json';
-import { storedForceCount } from '#proto/model/revision/force-count';
+import { storedForceCount } from '#model/service/force-count';
 import type { TaskJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson, UpdateConfigJson } from '#services/api-types/specs';
 

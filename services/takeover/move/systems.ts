@@ -1,5 +1,5 @@
 /** What a move reads and changes. Any call may fail, also after it has taken effect. */
-import type { Finding as SharedFinding } from '#proto/model/findings/finding';
+import type { Finding as SharedFinding } from '#model/base/finding';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { Finding } from '../finding.ts';
 import type { Comparison, Inventory, NodeSteps } from '../node/steps.ts';

@@ -1,7 +1,7 @@
 /** Gives groups back to Docker. */
 
 import { messageOf } from '#lib/errors';
-import type { Finding, Harm } from '#proto/model/findings/finding';
+import type { Finding, Harm } from '#model/base/finding';
 import type { GroupRecord, Versioned } from '../record.ts';
 import { Claim } from './claim.ts';
 import { checkReturn, giveBack, type ReturnOptions, runsInShoal } from './give-back.ts';

@@ -1,7 +1,7 @@
 /** Reads what the Docker Engine of a node has beside the objects of the swarm. Changes nothing. */
 
-import { volumeOptionsProblem } from '#proto/model/validate/volume-options';
-import { isNodeLocal } from '#proto/model/volumes/data-mounts';
+import { isNodeLocal } from '#model/volumes/data-mounts';
+import { volumeOptionsProblem } from '#model/volumes/driver-options';
 import type { InfoJson } from '#services/api-types/node';
 import type { Client } from '#services/client/client';
 import type { Finding } from '../finding.ts';

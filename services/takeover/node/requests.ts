@@ -3,7 +3,7 @@ import { ShoalError } from '#lib/errors';
 import { own, tryParseJson } from '#lib/objects';
 import { printable } from '#lib/text/printable';
 import { namePattern } from '#machine/volumes/records';
-import { portMax } from '#proto/model/limits';
+import { portMax } from '#model/base/limits';
 import { invalidJson } from '#services/api/convert/codec';
 import { type Reader, readerOf } from '#services/api/convert/reader';
 import type {

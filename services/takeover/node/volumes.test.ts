@@ -8,7 +8,7 @@ import { systemDisk } from '#lib/disk/system-disk';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { ContainerInfo } from '#machine/runtime/types';
 import { LocalVolumes } from '#machine/volumes/volumes';
-import { anonymousLabel } from '#proto/model/volumes/report';
+import { anonymousLabel } from '#model/volumes/report';
 import type { DockerVolume } from './docker-volumes.ts';
 import { examine } from './examine.ts';
 import { keepVolume, unkeepVolume } from './replicas.ts';

@@ -1,5 +1,5 @@
 /** Tells which findings keep a group from moving, and which need the operator's consent. */
-import { isHarmful } from '#proto/model/findings/finding';
+import { isHarmful } from '#model/base/finding';
 import { type Finding, isBlocking } from '../finding.ts';
 import type { Group } from './types.ts';
 

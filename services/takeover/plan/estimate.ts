@@ -2,12 +2,12 @@
 import { addCount, sum } from '#lib/collections';
 import { unlessInvalid } from '#lib/errors';
 import { healthCheckOf, mergeHealthcheck } from '#machine/containers/health';
+import { stackOf } from '#model/access/roles';
+import { imageReferenceText, parseImageReference } from '#model/base/image-reference';
+import { isWanted } from '#model/base/task-state';
+import { attachmentsOf, networkName } from '#model/network/network';
+import { stopGraceMs } from '#model/service/defaults';
 import type { Service, StoreSnapshot, Task } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
-import { attachmentsOf, networkName } from '#proto/model/network';
-import { stopGraceMs } from '#proto/model/spec-defaults';
-import { isWanted } from '#proto/model/task-state';
 import type { DockerImage, Inventory, StandaloneContainer } from '../node/steps.ts';
 import type { Group } from './types.ts';
 

@@ -1,4 +1,10 @@
 /** Describes each service and stand-alone container by what it shares with others. */
+
+import { stackOf } from '#model/access/roles';
+import { attachmentsOf, isMesh, isPredefined, networkName } from '#model/network/network';
+import { isGlobal, replicasOf } from '#model/service/defaults';
+import { namedVolumeMounts } from '#model/volumes/mounts';
+import { namesOn } from '#model/volumes/names';
 import {
   MountType,
   type Network,
@@ -9,11 +15,6 @@ import {
   type StoreSnapshot,
   Task,
 } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { attachmentsOf, isMesh, isPredefined, networkName } from '#proto/model/network';
-import { isGlobal, replicasOf } from '#proto/model/spec-defaults';
-import { namedVolumeMounts } from '#proto/model/volumes/mounts';
-import { namesOn } from '#proto/model/volumes/names';
 import { nameOf } from '../import/findings.ts';
 import { watchesEngine } from '../import/mounts.ts';
 import { isIngress } from '../import/networks.ts';

@@ -1,7 +1,7 @@
 /** Moves the tasks and volumes off a node, and waits until they run elsewhere. */
 
 import { warningText } from '#lib/text/warning';
-import { settings } from '#proto/model/settings/table';
+import { settings } from '#model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type {
   DrainedVolumeJson,

@@ -1,7 +1,7 @@
 /** Follows the replicas that leave a drained node, until their replacements run. */
 
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type {
   DrainJson,

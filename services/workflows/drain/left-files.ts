@@ -1,5 +1,5 @@
 /** Asks the swarm which files a drain would leave on its node. */
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import type { DrainJson } from '#services/api-types/volume-operations';
 import { type Api, path, unlessUnsupported } from '#services/client/api';
 

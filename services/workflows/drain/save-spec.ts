@@ -1,5 +1,5 @@
 /** Stores the spec of a node, whose version also changes with each of its reports. */
-import { deepEqual } from '#proto/model/equal';
+import { deepEqual } from '#model/base/equal';
 import type { NodeJson } from '#services/api-types/cluster';
 import { path } from '#services/client/api';
 import type { Client } from '#services/client/client';

@@ -3,9 +3,9 @@ import { readdir, rm, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runProgram } from '#lib/process/run';
 import { smallJob } from '#lib/process/start';
-import { complaintOf, gitCommand } from '#proto/model/git/command';
-import { gitLimits } from '#proto/model/git/limits';
-import { type GitOrder, type GitOutcome, sandbox } from '#proto/model/git/order';
+import { complaintOf, gitCommand } from '#model/git/command';
+import { gitLimits } from '#model/git/limits';
+import { type GitOrder, type GitOutcome, sandbox } from '#model/git/order';
 
 export interface Checkout {
   readonly directory: string;

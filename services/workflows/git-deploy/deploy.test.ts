@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { dockerConfigOf } from '#lib/git/registry-logins';
-import type { GitOutcome } from '#proto/model/git/order';
+import type { GitOutcome } from '#model/git/order';
 import { makeImage } from '#services/api/testing/objects';
 import { digestOf, Pushes } from './testing/pushes.ts';
 

@@ -6,7 +6,7 @@
 
 import { json } from 'node:stream/consumers';
 import { assert } from '#lib/assert';
-import { type GitOrder, sandbox } from '#proto/model/git/order';
+import { type GitOrder, sandbox } from '#model/git/order';
 import { checkOut } from './checkout.ts';
 import { unattendedContext } from './context.ts';
 import { deployCommit } from './deploy.ts';

@@ -3,7 +3,7 @@
 import { must } from '#lib/assert';
 import { visible } from '#lib/text/visible';
 import { warningText } from '#lib/text/warning';
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import type { RebuildJson, TargetRestoreJson } from '#services/api-types/target-restore';
 import { hasStatus } from '#services/client/api';
 import { NotYet, until } from '#services/client/wait';

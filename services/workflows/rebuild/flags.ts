@@ -1,6 +1,6 @@
 /** What the user can set in a rebuild or a rehearsal. */
 
-import { ownMachine } from '#proto/model/rebuild';
+import { ownMachine } from '#model/rebuild/record';
 import type { SshFlags } from '#services/workflows/context/through-ssh';
 import type { AddressFlags } from './restore.ts';
 

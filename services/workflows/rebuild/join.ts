@@ -1,7 +1,7 @@
 /** Joins the new machines of a rebuild, and finds out their ids. */
 
 import { sh } from '#lib/process/script';
-import { ownMachine } from '#proto/model/rebuild';
+import { ownMachine } from '#model/rebuild/record';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import type { RebuildJson } from '#services/api-types/target-restore';
 import type { UserContext } from '#services/workflows/context/context';

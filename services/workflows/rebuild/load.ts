@@ -1,7 +1,7 @@
 /** Runs the load command of a dump once. It goes on in its task if the client dies. */
 
 import { visible } from '#lib/text/visible';
-import { shellFor } from '#proto/model/backups/shell';
+import { shellFor } from '#model/backups/shell';
 import type { Item } from '#services/api-types/derive';
 import type { RebuildJson } from '#services/api-types/target-restore';
 import type { ExecJson } from '#services/api-types/tasks';

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import { isHarmful } from '#proto/model/findings/finding';
+import { isHarmful } from '#model/base/finding';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { Client } from '#services/client/client';
 import { bindMountsOf } from '#services/compose/specs/bind-mounts';

@@ -22,7 +22,7 @@ import {
   archiveEntriesMax,
   modeBits,
   type Owner,
-} from '#proto/model/files/archive';
+} from '#model/files/archive';
 import { liesIn, pathFrom } from '#services/deploy/paths/names';
 import type { PathKind, ProjectFiles, Reading } from '#services/deploy/paths/types';
 import { confine, realDirectoryOf } from './confine.ts';

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { messageOf, ShoalError } from '#lib/errors';
 import { Mask } from '#lib/text/mask';
 import { decodeLoosely } from '#lib/text/text-file';
-import type { ArchiveEntry } from '#proto/model/files/archive';
+import type { ArchiveEntry } from '#model/files/archive';
 import { confine } from './confine.ts';
 import { cipherOf, isPointer, valuesIn } from './content.ts';
 import type { FilesContext } from './context.ts';

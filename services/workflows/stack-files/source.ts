@@ -3,7 +3,7 @@
 import { isShoalError, messageOf } from '#lib/errors';
 import { secretTextsOf } from '#lib/text/mask';
 import { passwordsAmong } from '#lib/text/password';
-import { settings as labels } from '#proto/model/settings/table';
+import { settings as labels } from '#model/settings/table';
 import { registryHeaders } from '#services/client/registry-auth';
 import { planBuilds, withoutBuildSecrets } from '#services/compose/build/plan';
 import type { Project } from '#services/compose/load';

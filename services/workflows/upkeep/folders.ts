@@ -1,8 +1,8 @@
 /** Names the services that wait for a node because they keep data in its folders. Pure. */
 import { printable } from '#lib/text/printable';
-import { isDockerVersion } from '#proto/model/engine-version';
-import { versionSupports } from '#proto/model/levels/table';
-import { settings } from '#proto/model/settings/table';
+import { versionSupports } from '#model/levels/table';
+import { isDockerVersion } from '#model/node/engine-version';
+import { settings } from '#model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { isTogether, knownMounts, nodesFor } from '#services/deploy/plan/mounts';
 import { isGlobal } from '#services/deploy/wait/convergence';

@@ -2,7 +2,7 @@
  * Stops the primaries of a node before its other tasks. A primary gives up its role through a program
  * such as etcd. If the member on its own node stopped at the same time, its lock would have to expire.
  */
-import { settings } from '#proto/model/settings/table';
+import { settings } from '#model/settings/table';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import { nameOf, readyCount } from './plan.ts';
 import { awaitStep } from './steps.ts';

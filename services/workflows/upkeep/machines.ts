@@ -1,7 +1,7 @@
 /** `Machines` through the user's ssh. The scripts also work where an older Shoal is installed. */
 
 import { sh } from '#lib/process/script';
-import { rebootRequiredFile } from '#proto/model/node/reboot';
+import { rebootRequiredFile } from '#model/node/reboot';
 import type { NodeJson } from '#services/api-types/cluster';
 import type { UserContext } from '#services/workflows/context/context';
 import {

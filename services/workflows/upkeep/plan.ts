@@ -1,9 +1,9 @@
 /** Decides which nodes are upgraded or rebooted, in which order, and what forbids it. Pure. */
 import { sha256Hex } from '#lib/sha256';
 import { compareNatural } from '#lib/text/natural';
-import { isDockerVersion } from '#proto/model/engine-version';
-import { oldestRelease, refusesVersion } from '#proto/model/levels/table';
-import { type RebootMark, rebootMarkOf } from '#proto/model/node/reboot';
+import { oldestRelease, refusesVersion } from '#model/levels/table';
+import { isDockerVersion } from '#model/node/engine-version';
+import { type RebootMark, rebootMarkOf } from '#model/node/reboot';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import { isJob } from '#services/deploy/wait/convergence';
 import { versionOf } from '#services/service-spec/engine-version';

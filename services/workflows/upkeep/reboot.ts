@@ -5,10 +5,10 @@
 
 import { messageOf } from '#lib/errors';
 import { Exit } from '#lib/process/exit';
-import { routeLabel } from '#proto/model/edge/route';
-import { isHarmful } from '#proto/model/findings/finding';
-import { type RebootMark, withRebootMark } from '#proto/model/node/reboot';
-import { settings } from '#proto/model/settings/table';
+import { isHarmful } from '#model/base/finding';
+import { type RebootMark, withRebootMark } from '#model/node/reboot';
+import { settings } from '#model/settings/table';
+import { routeLabel } from '#model/settings/types/route';
 import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
 import { delay } from '#services/client/wait';
 import { mayLeaveData } from './folders.ts';

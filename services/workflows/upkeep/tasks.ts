@@ -1,6 +1,6 @@
 /** Says what a reboot means for the tasks of its node. Pure. */
 
-import { settings } from '#proto/model/settings/table';
+import { settings } from '#model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { isGlobal, isJob } from '#services/deploy/wait/convergence';
 import { dataFolders, mayLeaveData } from './folders.ts';

@@ -1,6 +1,6 @@
 /** What a rolling upgrade or reboot needs of the swarm, of its machines and of the user. */
 
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { Time } from '#services/client/wait';
 

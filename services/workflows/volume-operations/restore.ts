@@ -1,7 +1,7 @@
 /** Restores and recovers volumes: says what would be lost, asks, and then restores what it said. */
 
 import { capitalize } from '#lib/text/human';
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import type { OperationJson } from '#services/api-types/volume-operations';
 import { path } from '#services/client/api';
 import { passGate } from '#services/deploy/gate';

@@ -5,7 +5,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { must } from '#lib/assert';
-import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
+import { defaultGatewayRange } from '#model/network/gateway-range';
 import type { NodeJson } from '#services/api-types/cluster';
 import { Lab } from '../../e2e/support/lab.ts';
 import { labScript, recordedPid } from '../../e2e/support/lab-folder.ts';

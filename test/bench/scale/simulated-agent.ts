@@ -11,6 +11,8 @@ import { systemClock } from '#lib/clock';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { systemTransport } from '#lib/rpc/transport';
+import { taskStateText } from '#model/base/task-state';
+import { timestampOfMs } from '#model/base/time';
 import { AgentService, RelayService } from '#proto/gen/shoal';
 import {
   AssignmentChangeAssignmentAction,
@@ -20,8 +22,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { taskStateText } from '#proto/model/task-state';
-import { timestampOfMs } from '#proto/model/time';
 import { Connections } from '#services/node/connections';
 import { type Material, tlsInfoOf } from '#services/node/identity/material';
 import { sessionClients } from '#services/node/session-clients';

@@ -5,9 +5,9 @@
  */
 import { applyMessage, withoutPatches } from '#agent/tables/apply';
 import { assert, must } from '#lib/assert';
+import { digestsOf } from '#model/network/table-digests';
 import { Reader } from '#proto/codec/runtime';
 import { NetworkTable, TableChange, TablePatch, TablesMessage } from '#proto/gen/shoal';
-import { digestsOf } from '#proto/model/table-digests';
 
 /** Field numbers of `proto/shoal/v1/network.proto`. Encoders write fields in this order. */
 const tablesField = 1;

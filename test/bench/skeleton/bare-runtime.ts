@@ -9,9 +9,9 @@ import { Connection, callDeadlineMs } from '#machine/containerd-client/connectio
 import { jsonAny, textOf, typeUrls } from '#machine/containerd-client/values';
 import type { OciSpec } from '#machine/oci/oci';
 import { specJson } from '#machine/oci/spec';
+import { sigkill } from '#model/kernel/signals';
 import type { Container } from '#proto/gen/containerd/containers';
 import { CreateTaskRequest } from '#proto/gen/containerd/tasks';
-import { sigkill } from '#proto/model/kernel/signals';
 import { mustRun } from '../../e2e/support/command.ts';
 
 /** The daemon gets no events of this namespace. */

@@ -35,8 +35,8 @@ import {
   setSecret,
   startLeader,
 } from '#manager/traffic/certificates/testing/world';
+import { certificateOf } from '#model/edge/certificates';
 import { HostCertificateIssuer } from '#proto/gen/swarm';
-import { certificateOf } from '#proto/model/edge/certificates';
 import { waitFor } from '../support/wait.ts';
 
 const loopback = '127.0.0.1';

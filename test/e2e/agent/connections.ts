@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { type TestContext, test } from 'node:test';
+import { gatewayAddress6Of } from '#model/network/gateway-ipv6';
 import { EndpointState, type TableEndpoint } from '#proto/gen/shoal';
-import { gatewayAddress6Of } from '#proto/model/mesh/gateway-ipv6';
 import {
   ask,
   askUdp,

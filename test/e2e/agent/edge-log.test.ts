@@ -6,7 +6,7 @@ import { Agent } from 'node:http';
 import { test } from 'node:test';
 import { systemClock } from '#lib/clock';
 import { Master } from '#machine/edge/master';
-import { type AccessLine, parseAccessLine } from '#proto/model/edge/access-line';
+import { type AccessLine, parseAccessLine } from '#model/edge/access-line';
 import { waitFor } from '../support/wait.ts';
 import { Edge, startApp } from './edge-fixture.ts';
 import { basic, routeWith, serving, startLogin, usersOf } from './edge-options-fixture.ts';

@@ -6,9 +6,9 @@ import type { TestContext } from 'node:test';
 import { formatIp } from '#lib/ip/ip-block';
 import { backendOf, certificateFor, desiredOf, routeOf } from '#machine/edge/testing/samples';
 import type { EdgeBackend, EdgeDesired, EdgeRoute } from '#machine/edge/types';
+import { fallbackHosts } from '#model/edge/fallback';
+import { passwordDigest, passwordSalt } from '#model/edge/password-digest';
 import { RouteOptions } from '#proto/gen/shoal';
-import { fallbackHosts } from '#proto/model/edge/fallback';
-import { passwordDigest, passwordSalt } from '#proto/model/edge/password-digest';
 import { type Answer, type Call, type Edge, listen } from './edge-fixture.ts';
 
 const usersKey = 'key';

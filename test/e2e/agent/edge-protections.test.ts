@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import type { EdgeRoute } from '#machine/edge/types';
+import { parsePath } from '#model/settings/types/route';
 import type { RouteOptions } from '#proto/gen/shoal';
-import { parsePath } from '#proto/model/edge/route';
 import { long } from '../support/long.ts';
 import { type Call, Edge, freePorts, startApp } from './edge-fixture.ts';
 import {

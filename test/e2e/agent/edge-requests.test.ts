@@ -8,7 +8,7 @@ import { createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { backendOf, desiredOf, routeOf } from '#machine/edge/testing/samples';
 import type { EdgeBackend, EdgeDesired } from '#machine/edge/types';
-import { followedBy, noCounts, sumOf, type TrafficCounts } from '#proto/model/edge/traffic-counts';
+import { followedBy, noCounts, sumOf, type TrafficCounts } from '#model/edge/traffic-counts';
 import { waitFor } from '../support/wait.ts';
 import { type Answer, type Call, Edge, listen, startApp, startSilentTask } from './edge-fixture.ts';
 

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { createGunzip } from 'node:zlib';
 import { isAtLeast } from '#lib/program-finder';
-import { readOptions } from '#proto/model/edge/options';
+import { readOptions } from '#model/edge/options';
 import { keysOfYaml } from '#services/workflows/traefik/suggest/keys';
 import { suggestRoutes } from '#services/workflows/traefik/suggest/plan';
 import { app, proxy } from '#services/workflows/traefik/suggest/testing/specs';

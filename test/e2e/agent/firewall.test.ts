@@ -11,7 +11,7 @@ import type { RunCommand } from '#lib/process/command';
 import { runCommand } from '#lib/process/command';
 import { DockerFirewall } from '#machine/network/firewall/docker-firewall';
 import { probeNetwork } from '#machine/network/probe/probe';
-import { messagesOf } from '#proto/model/reasons/lacks';
+import { messagesOf } from '#model/reasons/lacks';
 import { must, netnsDirectory, prefix, probeDepsIn } from './fake-hosts.ts';
 
 const isRoot = process.getuid?.() === 0;

@@ -16,7 +16,7 @@ import { NodeResolver } from '#machine/network/resolver/node-resolver';
 import { resolverOnHost } from '#machine/network/resolver/process/placement';
 import { planDns } from '#machine/network/resolver/render-dns';
 import { noTables } from '#machine/network/table-source';
-import { messagesOf } from '#proto/model/reasons/lacks';
+import { messagesOf } from '#model/reasons/lacks';
 import { waitFor } from '../support/wait.ts';
 import { kernelIn, probeDepsIn, runIn } from './fake-hosts.ts';
 

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { messagesOf } from '#proto/model/reasons/lacks';
+import { messagesOf } from '#model/reasons/lacks';
 import { waitFor } from '../support/wait.ts';
 import { ask, askUdp, client, clientAddress, must, netnsDirectory, serve } from './fake-hosts.ts';
 import {

@@ -7,7 +7,7 @@ const path = 'manager/tasks/orchestrator/replicated/drain.ts';
 
 export const mutants: readonly Mutant[] = [
   {
-    ...{ by, needs, path: 'proto/model/volumes/drain.ts' },
+    ...{ by, needs, path: 'model/volumes/drain.ts' },
     name: 'a drain stops healthy tasks before their replacements run',
     search: 'return !isBound(task, node) && !awaitsMove(task, service, node);',
     replace: 'return false;',

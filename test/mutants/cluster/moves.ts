@@ -37,7 +37,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'the scheduler does not hold the tasks of a volume that moves',
     needs: ['moves'],
-    path: 'proto/model/volumes/holds.ts',
+    path: 'model/volumes/blocked.ts',
     search: 'return this.#operationsOn(nodeId, name).find(blocksTasks);',
     replace: 'return undefined;',
     by: 'cluster',

@@ -41,7 +41,7 @@ const bugs: readonly Omit<Mutant, 'by'>[] = [
   {
     name: 'networks: a node keeps the endpoints that a change removes',
     needs: ['networks'],
-    path: 'proto/model/table-rows.ts',
+    path: 'model/network/table-rows.ts',
     search: 'changeRows(table.endpoints, setEndpoints, removedEndpoints, endpointKey)',
     replace: 'changeRows(table.endpoints, setEndpoints, [], endpointKey)',
   },

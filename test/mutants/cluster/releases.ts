@@ -22,7 +22,7 @@ export const mutants: readonly Mutant[] = [
     by: 'cluster',
     name: 'releases: a canary gets half of the requests in every step',
     needs: ['releases'],
-    path: 'proto/model/release/release.ts',
+    path: 'model/release/release.ts',
     search: 'TableRelease.create({ canaryPercent, previewToken })',
     replace: 'TableRelease.create({ canaryPercent: canaryPercent && 50, previewToken })',
   },

@@ -6,7 +6,7 @@ export const mutants: readonly Mutant[] = [
     by: 'cluster',
     name: 'rollouts: a revision that has failed counts as one that has worked',
     needs: ['rollouts'],
-    path: 'proto/model/revision/outcome.ts',
+    path: 'model/updates/outcome.ts',
     search: 'return outcome === WORKED;',
     replace: 'return outcome === WORKED || outcome === FAILED;',
   },

@@ -1,6 +1,10 @@
 /** Specs of services and networks, and texts such as templates, image names and env files. */
 import { decodeText, textFileBytesMax } from '#lib/text/text-file';
 import { visibleLines } from '#lib/text/visible';
+import { parseImageReference } from '#model/base/image-reference';
+import { validateNetworkSpec } from '#model/checks/network';
+import { validateServiceSpec } from '#model/checks/service';
+import { expandData, expandTemplates, templateContextOf } from '#model/templates/expand';
 import {
   Annotations,
   ContainerSpec,
@@ -11,10 +15,6 @@ import {
   Task,
   TaskSpec,
 } from '#proto/gen/swarm';
-import { parseImageReference } from '#proto/model/image-reference';
-import { expandData, expandTemplates, templateContextOf } from '#proto/model/template';
-import { validateNetworkSpec } from '#proto/model/validate/network';
-import { validateServiceSpec } from '#proto/model/validate/service';
 import { parseDotEnv } from '#services/compose/document/dot-env';
 import { loadCompose } from '#services/compose/load';
 import { parseEnvFile } from '#services/parse/env-file';

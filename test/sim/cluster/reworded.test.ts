@@ -29,8 +29,8 @@ function edit(path: string, search: string | RegExp, replacement: string): Edit 
 const lengthsOnly = edit('test/sim/world/trace.ts', 'crc32(text,', 'crc32(String(text.length),');
 
 const rewording = [
-  edit('proto/model/reasons/sentences.ts', /sentences\[reason.code\][^;]*/, `($&)${shift(1)}`),
-  edit('proto/model/reasons/sentences.ts', ".join('; ')", `$&${shift(1)}`),
+  edit('model/reasons/sentences.ts', /sentences\[reason.code\][^;]*/, `($&)${shift(1)}`),
+  edit('model/reasons/sentences.ts', ".join('; ')", `$&${shift(1)}`),
   edit(
     'manager/tasks/scheduler/scheduler.ts',
     "'scheduler assigned task to node'",

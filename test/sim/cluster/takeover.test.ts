@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { newUnlockKey } from '#model/cluster/unlock-key';
 import { NodeStatus, NodeStatusState, StoreSnapshot } from '#proto/gen/swarm';
-import { newUnlockKey } from '#proto/model/unlock-key';
 import type { TakeoverRequest } from '#services/api/backend';
 import type { Material } from '#services/node/identity/material';
 import { proofMs } from '#services/node/takeover/port-change';

@@ -2,6 +2,9 @@
 
 import { must } from '#lib/assert';
 import type { FakeProgram } from '#machine/runtime/testing/fake-container';
+import { observedState } from '#model/base/task-state';
+import { problemRecords } from '#model/problems/open';
+import { openOperations } from '#model/volumes/operations';
 import {
   Annotations,
   NodeSpec,
@@ -14,9 +17,6 @@ import {
   UpdateServiceRequestRollback,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { problemRecords } from '#proto/model/problems';
-import { observedState } from '#proto/model/task-state';
-import { openOperations } from '#proto/model/volumes/operations';
 import {
   type Availability,
   broken,

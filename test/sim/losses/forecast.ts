@@ -1,5 +1,7 @@
 /** Asks what the loss of a node of a random swarm would cost, cuts its power, and counts containers. */
 import type { Random } from '#lib/random';
+import { primaryIdOf } from '#model/probes/primary';
+import { openOperations } from '#model/volumes/operations';
 import {
   EndpointSpec,
   type LossEffect,
@@ -16,8 +18,6 @@ import {
   RestartPolicyRestartCondition,
   type TaskSpec,
 } from '#proto/gen/swarm';
-import { primaryIdOf } from '#proto/model/primary';
-import { openOperations } from '#proto/model/volumes/operations';
 import type { SimCluster } from '../cluster/cluster.ts';
 import { formSwarm } from '../cluster/form.ts';
 import {

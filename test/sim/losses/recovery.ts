@@ -4,10 +4,10 @@
  */
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { problemRecords } from '#model/problems/open';
+import { settings } from '#model/settings/table';
+import { nodeOutages, trackedVolumes } from '#model/volumes/tracked';
 import { Annotations, ClusterSpec, UpdateClusterRequest } from '#proto/gen/swarm';
-import { problemRecords } from '#proto/model/problems';
-import { settings } from '#proto/model/settings/table';
-import { nodeOutages, trackedVolumes } from '#proto/model/volumes/tracked';
 import type { SimCluster } from '../cluster/cluster.ts';
 import { checkPeriodMs } from '../cluster/feature.ts';
 import { formSwarm } from '../cluster/form.ts';

@@ -3,7 +3,7 @@ import { connect as connectPlain, type LookupFunction, type Socket } from 'node:
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
-import type { LogTarget, TargetOf } from '#proto/model/logging/log-target';
+import type { LogTarget, TargetOf } from '#model/logging/log-target';
 
 const connectMsMax = 10_000;
 /** A server that takes nothing for this long is given up, and the next attempt connects again. */

@@ -2,7 +2,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import type { LookupFunction } from 'node:net';
 import { ShoalError } from '#lib/errors';
-import type { TargetOf } from '#proto/model/logging/log-target';
+import type { TargetOf } from '#model/logging/log-target';
 import { describeTarget } from './stream-link.ts';
 
 export type UdpTarget = TargetOf<'udp'>;

@@ -2,7 +2,7 @@
 
 import { deflateSync, gzipSync } from 'node:zlib';
 import { msPerSecond } from '#lib/time-units';
-import type { GelfSettings } from '#proto/model/logging/gelf-options';
+import type { GelfSettings } from '#model/logging/gelf-options';
 import type { SentLine } from '../types.ts';
 
 /** What each message says about the container. The names begin with `_`. */

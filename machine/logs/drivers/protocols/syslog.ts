@@ -3,8 +3,8 @@
  * 5424 with the tag as application name and message id.
  */
 import { nsPerUs } from '#lib/time-units';
-import type { LogTarget } from '#proto/model/logging/log-target';
-import type { SyslogFormat } from '#proto/model/logging/syslog-options';
+import type { LogTarget } from '#model/logging/log-target';
+import type { SyslogFormat } from '#model/logging/syslog-options';
 import type { SentLine } from '../types.ts';
 
 export interface SyslogSource {

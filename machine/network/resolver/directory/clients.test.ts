@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { stackLabel } from '#model/access/roles';
 import {
   Annotations,
   ContainerSpec,
@@ -14,7 +15,6 @@ import {
   TaskSpec,
   TaskState,
 } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
 import type { DnsClient } from '../types.ts';
 import { type ClientAttachment, clientsOf } from './clients.ts';
 

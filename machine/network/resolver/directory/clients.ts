@@ -1,10 +1,11 @@
 /** Describes the node's containers as clients of the resolver: their networks and servers. Pure. */
+
+import { stackLabel, stackOf } from '#model/access/roles';
+import { isActive } from '#model/base/task-state';
+import { isNodeLocal } from '#model/network/network';
+import { sourceServiceId } from '#model/service/one-off';
 import type { NetworkTable } from '#proto/gen/shoal';
 import type { Task } from '#proto/gen/swarm';
-import { stackLabel, stackOf } from '#proto/model/access/roles';
-import { isNodeLocal } from '#proto/model/network';
-import { sourceServiceId } from '#proto/model/one-off';
-import { isActive } from '#proto/model/task-state';
 import type { ContainerNetworking } from '../../attachment/container-networking.ts';
 import { shortId } from '../../names.ts';
 import type { DnsClient } from '../types.ts';

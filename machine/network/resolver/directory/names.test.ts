@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { must } from '#lib/assert';
+import { changeTable } from '#model/network/table-rows';
 import {
   createTableEndpoint,
   createTableService,
   type EndpointState,
   type NetworkTable,
 } from '#proto/gen/shoal';
-import { changeTable } from '#proto/model/table-rows';
 import { type NameEntry, namesOf } from '../network-names.ts';
 import { makeTable } from '../testing/tables.ts';
 import { Directory, patchOf } from './directory.ts';

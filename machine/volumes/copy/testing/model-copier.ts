@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { Disk, FileAccess } from '#lib/disk/disk';
 import { hasCode, ShoalError } from '#lib/errors';
-import { brokenLink } from '#proto/model/volumes/transfer';
+import { brokenLink } from '#model/volumes/transfer';
 import type { ByteLink, Pass, PassControl, PassResult, TreeCopier } from '../types.ts';
 
 /** A file, or a directory with its entries. */

@@ -6,7 +6,7 @@ import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { ModelStorage } from '#lib/restic/testing/model';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { taskIdLabel } from '#proto/model/task-name';
+import { taskIdLabel } from '#model/base/task-name';
 import { startWithVolumes } from '../../../containers/mounts.ts';
 import { FakeRuntime } from '../../../runtime/testing/fake.ts';
 import type { ContainerRequest } from '../../../runtime/types.ts';

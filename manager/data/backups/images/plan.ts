@@ -2,12 +2,12 @@
 import type { Snapshot } from '#lib/restic/types';
 import type { ReadTx } from '#manager/state/store/types';
 import { imageUsesOf } from '#manager/tasks/images/spare-plan';
+import { digestIn } from '#model/backups/saved-images';
+import { msOfTimestamp } from '#model/base/time';
+import { isBuilt } from '#model/images/built';
+import { fullImageName, pinnedNameOf, rememberedTags } from '#model/images/remembered-tags';
+import { imagesOf } from '#model/images/signatures';
 import type { BackupTarget, SavedImage } from '#proto/gen/swarm';
-import { digestIn } from '#proto/model/backups/saved-images';
-import { isBuilt } from '#proto/model/images/built';
-import { fullImageName, pinnedNameOf, rememberedTags } from '#proto/model/images/remembered-tags';
-import { imagesOf } from '#proto/model/images/signatures';
-import { msOfTimestamp } from '#proto/model/time';
 
 /** The time of a state is taken just after its images were noted. */
 const sealMsMax = 60_000;

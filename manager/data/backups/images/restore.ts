@@ -3,10 +3,10 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import type { LeaderLoopDeps } from '#manager/state/loop/leader-loop';
 import type { ReadTx } from '#manager/state/store/types';
 import type { ImageBackups } from '#manager/tasks/images/spare-keeper';
+import { digestIn, imagesIn } from '#model/backups/saved-images';
+import { accessTo, backupTargets } from '#model/backups/targets';
+import { tagsNamed } from '#model/images/remembered-tags';
 import type { BackupTarget, SavedImage } from '#proto/gen/swarm';
-import { digestIn, imagesIn } from '#proto/model/backups/saved-images';
-import { accessTo, backupTargets } from '#proto/model/backups/targets';
-import { tagsNamed } from '#proto/model/images/remembered-tags';
 import type { ImageAccess } from './types.ts';
 
 function copiesOf(view: ReadTx, reference: string): (readonly [BackupTarget, SavedImage])[] {

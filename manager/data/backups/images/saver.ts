@@ -6,16 +6,11 @@ import { withEither } from '#lib/signal';
 import { printable } from '#lib/text/printable';
 import type { LeaderLoopDeps } from '#manager/state/loop/leader-loop';
 import { isInRegistry } from '#manager/tasks/images/spare-plan';
+import { digestIn, imagesIn, putSavedImage, removeSavedImage } from '#model/backups/saved-images';
+import { accessTo } from '#model/backups/targets';
+import { timestampOfMs } from '#model/base/time';
 import type { ImageLocation } from '#proto/gen/shoal';
 import { type BackupTarget, SavedImage, UnsavedImage } from '#proto/gen/swarm';
-import {
-  digestIn,
-  imagesIn,
-  putSavedImage,
-  removeSavedImage,
-} from '#proto/model/backups/saved-images';
-import { accessTo } from '#proto/model/backups/targets';
-import { timestampOfMs } from '#proto/model/time';
 import {
   isNamed,
   isReliable,

@@ -6,6 +6,14 @@ import { limitText } from '#manager/data/volumes/wording';
 import { serviceVolumes, volumeGroup } from '#manager/state/places/inventory';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { chooseDestination, imageTasks } from '#manager/tasks/scheduler/volumes/destination';
+import { requireTarget } from '#model/backups/targets';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { isRebooting } from '#model/node/reboot';
+import { settings } from '#model/settings/table';
+import { type RecoveryPolicy, recoveryPolicyOf } from '#model/volumes/away';
+import { putOperation } from '#model/volumes/operations';
+import { trackedOn } from '#model/volumes/tracked';
 import {
   type Backup,
   type Node,
@@ -13,14 +21,6 @@ import {
   RestoreBackupRequest,
   type VolumeOperation,
 } from '#proto/gen/swarm';
-import { requireTarget } from '#proto/model/backups/targets';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { isRebooting } from '#proto/model/node/reboot';
-import { settings } from '#proto/model/settings/table';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
-import { type RecoveryPolicy, recoveryPolicyOf } from '#proto/model/volumes/away';
-import { putOperation } from '#proto/model/volumes/operations';
-import { trackedOn } from '#proto/model/volumes/tracked';
 import { beginRestore } from '../restore/begin.ts';
 import { cautionAbout, type Found } from '../restore/doubts.ts';
 import { lacksRestic } from '../restore/parts.ts';

@@ -8,9 +8,9 @@ import { type MachineProbe, machineAnswers } from '#manager/nodes/dispatcher/mac
 import { type LeaderLoopDeps, wakeOn } from '#manager/state/loop/leader-loop';
 import { serviceVolumes } from '#manager/state/places/inventory';
 import type { Change, ReadTx } from '#manager/state/store/types';
+import { heartbeatSettingMs } from '#model/cluster/heartbeat';
+import { recoveryPolicyOf } from '#model/volumes/away';
 import type { Node, Service } from '#proto/gen/swarm';
-import { heartbeatSettingMs } from '#proto/model/heartbeat';
-import { recoveryPolicyOf } from '#proto/model/volumes/away';
 import { never } from '../schedule.ts';
 
 const lookMs = 5_000;

@@ -3,6 +3,9 @@ import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { context } from '#manager/control/testing/fixture';
+import { putTarget } from '#model/backups/targets';
+import { withRebootMark } from '#model/node/reboot';
+import { nodeOutages } from '#model/volumes/tracked';
 import {
   Annotations,
   CreateServiceRequest,
@@ -11,9 +14,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { putTarget } from '#proto/model/backups/targets';
-import { withRebootMark } from '#proto/model/node/reboot';
-import { nodeOutages } from '#proto/model/volumes/tracked';
 import { BackupSite, hourMs, minuteMs, specWith, type Volumes } from '../testing/site.ts';
 
 const labels = { 'shoal.volumes.away': 'recover', 'shoal.volumes.loss-max': '25h' };

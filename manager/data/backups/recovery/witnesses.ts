@@ -3,10 +3,10 @@
 import { isReady } from '#manager/data/volumes/nodes';
 import type { ReadTx } from '#manager/state/store/types';
 import { followsTables, hasTable, isOnGateway } from '#manager/traffic/network-tables/entries';
+import { isLan } from '#model/network/network';
+import { conditionsOf, silentAmong } from '#model/node/conditions';
+import { isOnNode } from '#model/volumes/drain';
 import type { Node } from '#proto/gen/swarm';
-import { isLan } from '#proto/model/network';
-import { conditionsOf, silentAmong } from '#proto/model/node/conditions';
-import { isOnNode } from '#proto/model/volumes/drain';
 
 /** Nodes probe those that have tasks on one of their overlay networks. All have the gateway network. */
 function probersOf(view: ReadTx, lost: Node): readonly Node[] {

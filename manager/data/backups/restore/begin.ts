@@ -14,6 +14,10 @@ import {
   volumesText,
 } from '#manager/data/volumes/nodes';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { hostnameOf, isLost } from '#model/node/basics';
+import { holderOf, isCopy, openOperations, volumeNamesOf } from '#model/volumes/operations';
+import { reportedVolume } from '#model/volumes/report';
+import { trackedOn, trackedVolumes } from '#model/volumes/tracked';
 import {
   type Backup,
   type Node,
@@ -22,10 +26,6 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { hostnameOf, isLost } from '#proto/model/node/basics';
-import { holderOf, isCopy, openOperations, volumeNamesOf } from '#proto/model/volumes/operations';
-import { reportedVolume } from '#proto/model/volumes/report';
-import { trackedOn, trackedVolumes } from '#proto/model/volumes/tracked';
 
 const { MOVE, RESTORE } = VolumeOperationKind;
 const { COMMITTED, ABORTING } = VolumeOperationPhase;

@@ -1,10 +1,10 @@
 /** Plans the restore of a backup under another name: as a new volume, or into an existing one. Pure. */
 import { ShoalError } from '#lib/errors';
 import { chooseDestination } from '#manager/tasks/scheduler/volumes/destination';
+import { hostnameOf, isLost } from '#model/node/basics';
+import { namedVolumeMounts } from '#model/volumes/mounts';
+import { reportedVolume } from '#model/volumes/report';
 import type { Service } from '#proto/gen/swarm';
-import { hostnameOf, isLost } from '#proto/model/node/basics';
-import { namedVolumeMounts } from '#proto/model/volumes/mounts';
-import { reportedVolume } from '#proto/model/volumes/report';
 import { serviceName } from '../configured.ts';
 import { isCalled, type Place, placesOf } from '../places.ts';
 import type { Found } from './doubts.ts';

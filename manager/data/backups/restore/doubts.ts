@@ -6,13 +6,13 @@ import { isAfter } from '#lib/restic/order';
 import { shortId } from '#lib/restic/problems';
 import type { Snapshot } from '#lib/restic/types';
 import { printable } from '#lib/text/printable';
+import { orderedOf } from '#manager/data/volumes/backup-order';
 import type { ReadTx } from '#manager/state/store/types';
-import { isDamagedBackup } from '#proto/model/backups/damage';
-import { orderedOf } from '#proto/model/backups/order';
-import { backupTargets } from '#proto/model/backups/targets';
-import { msOfTimestamp } from '#proto/model/time';
-import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
+import { isDamagedBackup } from '#model/backups/damage';
+import { backupTargets } from '#model/backups/targets';
+import { msOfTimestamp } from '#model/base/time';
+import { isOpen, volumeOperations } from '#model/volumes/operations';
+import { trackedVolumes } from '#model/volumes/tracked';
 import { clusterIdOf, timeText } from '../snapshots.ts';
 
 export interface Found extends Snapshot {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { context } from '#manager/control/testing/fixture';
+import { timestampOfMs } from '#model/base/time';
 import { RestoreBackupRequest } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
 import { BackupSite, hourMs } from '../testing/site.ts';
 
 const daily = { schedule: '@daily', keep: 'all' };

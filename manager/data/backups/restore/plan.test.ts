@@ -4,16 +4,16 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { context } from '#manager/control/testing/fixture';
 import { changeOwner } from '#manager/data/volumes/commit';
+import { putTarget } from '#model/backups/targets';
+import { timestampOfMs } from '#model/base/time';
+import { volumeOperations } from '#model/volumes/operations';
+import { putTracked } from '#model/volumes/tracked';
 import {
   CreateServiceRequest,
   NodeVolume,
   RestoreBackupRequest,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { putTarget } from '#proto/model/backups/targets';
-import { timestampOfMs } from '#proto/model/time';
-import { volumeOperations } from '#proto/model/volumes/operations';
-import { putTracked } from '#proto/model/volumes/tracked';
 import { backupStatus } from '../status.ts';
 import { BackupSite, hourMs, minuteMs, specWith } from '../testing/site.ts';
 

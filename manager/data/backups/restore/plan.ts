@@ -11,10 +11,10 @@ import {
   volumeGroup,
 } from '#manager/state/places/inventory';
 import { chooseDestination } from '#manager/tasks/scheduler/volumes/destination';
+import { hostnameOf, isLost } from '#model/node/basics';
+import { reportedVolume } from '#model/volumes/report';
+import { trackedVolumes } from '#model/volumes/tracked';
 import type { Backup, RestoreBackupRequest } from '#proto/gen/swarm';
-import { hostnameOf, isLost } from '#proto/model/node/basics';
-import { reportedVolume } from '#proto/model/volumes/report';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { findNode, type Place, placesOf, requireNode } from '../places.ts';
 import type { RestoredVolume } from './begin.ts';
 import { planCopy, planInto } from './copies.ts';

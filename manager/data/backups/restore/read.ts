@@ -2,11 +2,11 @@
 import { byOrder, isAfter } from '#lib/restic/order';
 import { imagesSeries } from '#lib/restic/tags';
 import type { Repositories, Snapshot } from '#lib/restic/types';
+import { orderedOf } from '#manager/data/volumes/backup-order';
 import type { ReadTx } from '#manager/state/store/types';
+import { accessOf, accessTo, targetName } from '#model/backups/targets';
+import { trackedVolumes } from '#model/volumes/tracked';
 import type { BackupTarget, RestoreBackupRequest, TrackedVolume } from '#proto/gen/swarm';
-import { orderedOf } from '#proto/model/backups/order';
-import { accessOf, accessTo, targetName } from '#proto/model/backups/targets';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { clusterIdOf } from '../snapshots.ts';
 import { doubts, doubtsAbout, type Found } from './doubts.ts';
 import { wantedBackups } from './plan.ts';

@@ -6,7 +6,7 @@ import { ShoalError } from '#lib/errors';
 import { byOrder, isAfter } from '#lib/restic/order';
 import { shortId } from '#lib/restic/problems';
 import type { ReadTx } from '#manager/state/store/types';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
+import { trackedVolumes } from '#model/volumes/tracked';
 import type { Place } from '../places.ts';
 import { clusterIdOf, timeText } from '../snapshots.ts';
 import { type Doubted, doubtsAbout, type Found } from './doubts.ts';

@@ -4,11 +4,11 @@ import { isSlot } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
 import { isPending } from '#manager/tasks/scheduler/mirror';
 import { awaitedVolume } from '#manager/tasks/scheduler/volumes/volume-plan';
-import { hostnameOf, isLost } from '#proto/model/node/basics';
-import { msOfTimestamp } from '#proto/model/time';
-import { operationOn } from '#proto/model/volumes/operations';
-import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
-import { trackedOn } from '#proto/model/volumes/tracked';
+import { msOfTimestamp } from '#model/base/time';
+import { hostnameOf, isLost } from '#model/node/basics';
+import { operationOn } from '#model/volumes/operations';
+import { replicaVolumes } from '#model/volumes/replica-volumes';
+import { trackedOn } from '#model/volumes/tracked';
 
 export interface LostVolume {
   readonly name: string;

@@ -19,6 +19,10 @@ import {
 import { endOperation } from '#manager/data/volumes/end';
 import { isReady } from '#manager/data/volumes/nodes';
 import { putRecord } from '#manager/state/places/records';
+import { accessOf, requireTarget } from '#model/backups/targets';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { ownLevel } from '#model/levels/table';
+import { openOperations } from '#model/volumes/operations';
 import {
   Annotations,
   type BackupTarget,
@@ -46,10 +50,6 @@ import {
   VolumePlace,
   VolumeSupport,
 } from '#proto/gen/swarm';
-import { accessOf, requireTarget } from '#proto/model/backups/targets';
-import { ownLevel } from '#proto/model/levels/table';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
-import { openOperations } from '#proto/model/volumes/operations';
 import type { ImageAccess } from '../images/types.ts';
 import { BackupKeeper } from '../keeper.ts';
 import { backupOf } from '../snapshots.ts';

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { timestampOfMs } from '#model/base/time';
+import { putOperation, volumeOperations } from '#model/volumes/operations';
+import { movedCopyKeptMs, putTracked, trackedVolumes } from '#model/volumes/tracked';
 import {
   TrackedVolume,
   VolumeOperation,
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
-import { putOperation, volumeOperations } from '#proto/model/volumes/operations';
-import { movedCopyKeptMs, putTracked, trackedVolumes } from '#proto/model/volumes/tracked';
 import * as limits from '../limits.ts';
 import { assertWhole, backUp, failing, hanging, started } from '../testing/checks.ts';
 import type { StorageCluster } from '../testing/storage-cluster.ts';

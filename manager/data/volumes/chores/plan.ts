@@ -1,5 +1,9 @@
 /** Finds what nodes have yet to do after operations have ended, from the state alone. Pure. */
 import type { ReadTx } from '#manager/state/store/types';
+import { runsShoald } from '#model/levels/nodes';
+import { isOutdated, recordOfReported } from '#model/volumes/blocked';
+import { isOpen, openOperations, volumeNamesOf, volumeOperations } from '#model/volumes/operations';
+import { trackedVolumes } from '#model/volumes/tracked';
 import type { VolumeRef } from '#proto/gen/shoal';
 import {
   type Node,
@@ -8,15 +12,6 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { runsShoald } from '#proto/model/levels/nodes';
-import { isOutdated, recordOfReported } from '#proto/model/volumes/holds';
-import {
-  isOpen,
-  openOperations,
-  volumeNamesOf,
-  volumeOperations,
-} from '#proto/model/volumes/operations';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { needsMovedCopy } from '../guard.ts';
 import { isReady } from '../nodes.ts';
 import { type NoteTwin, planTwins } from './twins.ts';

@@ -2,6 +2,12 @@
 
 import { handOver } from '#manager/state/places/hand-over';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { hostnameOf } from '#model/node/basics';
+import { recordOfReported } from '#model/volumes/blocked';
+import { isOpen, openOperations, volumeOperations } from '#model/volumes/operations';
+import { reportedVolume } from '#model/volumes/report';
+import { movedCopyKeptMs, putTracked, trackedOn, trackedVolumes } from '#model/volumes/tracked';
 import {
   FormerCopy,
   type Node,
@@ -10,17 +16,6 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { hostnameOf } from '#proto/model/node/basics';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
-import { recordOfReported } from '#proto/model/volumes/holds';
-import { isOpen, openOperations, volumeOperations } from '#proto/model/volumes/operations';
-import { reportedVolume } from '#proto/model/volumes/report';
-import {
-  movedCopyKeptMs,
-  putTracked,
-  trackedOn,
-  trackedVolumes,
-} from '#proto/model/volumes/tracked';
 import { isPlausible, isReportedGone, mayOwn } from '../identity.ts';
 import * as limits from '../limits.ts';
 import { isReady } from '../nodes.ts';

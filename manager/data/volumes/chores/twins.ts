@@ -6,12 +6,12 @@
  */
 import { allRecords } from '#manager/state/places/records';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { msOfTimestamp } from '#model/base/time';
+import { runsShoald } from '#model/levels/nodes';
+import { hostnameOf } from '#model/node/basics';
+import { recordOfReported } from '#model/volumes/blocked';
+import { putTracked, trackedOn } from '#model/volumes/tracked';
 import type { Node, NodeVolume } from '#proto/gen/swarm';
-import { runsShoald } from '#proto/model/levels/nodes';
-import { hostnameOf } from '#proto/model/node/basics';
-import { msOfTimestamp } from '#proto/model/time';
-import { recordOfReported } from '#proto/model/volumes/holds';
-import { putTracked, trackedOn } from '#proto/model/volumes/tracked';
 import { type Moment, track } from '../identity.ts';
 import { isReady } from '../nodes.ts';
 

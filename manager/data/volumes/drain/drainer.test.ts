@@ -5,6 +5,10 @@ import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { DataCluster, type Settings } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
 import { commit, enter } from '#manager/tasks/scheduler/volumes/testing/moves';
+import { observedState } from '#model/base/task-state';
+import { timestampOfMs } from '#model/base/time';
+import { openOperations, putOperation, volumeNamesOf } from '#model/volumes/operations';
+import { putTracked, trackedOn } from '#model/volumes/tracked';
 import {
   Annotations,
   Backup,
@@ -20,10 +24,6 @@ import {
   type VolumeOperation,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
-import { timestampOfMs } from '#proto/model/time';
-import { openOperations, putOperation, volumeNamesOf } from '#proto/model/volumes/operations';
-import { putTracked, trackedOn } from '#proto/model/volumes/tracked';
 import { Drainer } from './drainer.ts';
 import { attemptsMax, leavingVolumes, movesPerNodeMax, retryMs } from './plan.ts';
 import { tasksInDrain } from './tasks.ts';

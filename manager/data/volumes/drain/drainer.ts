@@ -7,8 +7,8 @@ import {
   wakeOn,
 } from '#manager/state/loop/leader-loop';
 import type { Change, WriteTx } from '#manager/state/store/types';
-import { hasReadyCheck } from '#proto/model/ready';
-import { isDrained } from '#proto/model/volumes/drain';
+import { hasReadyCheck } from '#model/probes/ready';
+import { isDrained } from '#model/volumes/drain';
 import { beginMove } from '../begin.ts';
 import { isReady } from '../nodes.ts';
 import { leavingVolumes } from './plan.ts';

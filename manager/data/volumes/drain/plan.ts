@@ -6,6 +6,15 @@ import { awaitedFolder } from '#manager/state/places/folders';
 import { type ServiceVolume, serviceVolumes, volumeGroup } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
 import { Destinations, imageTasks } from '#manager/tasks/scheduler/volumes/destination';
+import { taskName } from '#model/base/task-name';
+import { isWanted } from '#model/base/task-state';
+import { msOfTimestamp } from '#model/base/time';
+import { hasReadyCheck, runsReady } from '#model/probes/ready';
+import { BlockedVolumes } from '#model/volumes/blocked';
+import { asksForMoves, drainMoves, isDrained } from '#model/volumes/drain';
+import { isOpen, volumeNamesOf, volumeOperations } from '#model/volumes/operations';
+import { trackedOn } from '#model/volumes/tracked';
+import { volumeUsers } from '#model/volumes/users';
 import {
   type Node,
   type Task,
@@ -13,15 +22,6 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { hasReadyCheck, runsReady } from '#proto/model/ready';
-import { taskName } from '#proto/model/task-name';
-import { isWanted } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
-import { asksForMoves, drainMoves, isDrained } from '#proto/model/volumes/drain';
-import { BlockedVolumes } from '#proto/model/volumes/holds';
-import { isOpen, volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
-import { trackedOn } from '#proto/model/volumes/tracked';
-import { volumeUsers } from '#proto/model/volumes/users';
 import { type MoveRequest, requireFewVolumes } from '../begin.ts';
 import { requireOwnCopy } from '../identity.ts';
 import { requireAble } from '../nodes.ts';

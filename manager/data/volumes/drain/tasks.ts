@@ -2,9 +2,8 @@
 
 import type { ReadTx } from '#manager/state/store/types';
 import { drainMsOf } from '#manager/tasks/orchestrator/task';
-import { LeavingTask, type Node, type NodeDrain } from '#proto/gen/swarm';
-import { stopGraceMs } from '#proto/model/spec-defaults';
-import { isActive } from '#proto/model/task-state';
+import { isActive } from '#model/base/task-state';
+import { stopGraceMs } from '#model/service/defaults';
 import {
   awaitsMove,
   drainMoves,
@@ -12,9 +11,10 @@ import {
   isReplica,
   outlastsReplicas,
   volumesInDrain,
-} from '#proto/model/volumes/drain';
-import { awaitedFoldersOf } from '#proto/model/volumes/folders';
-import { namesOn } from '#proto/model/volumes/names';
+} from '#model/volumes/drain';
+import { awaitedFoldersOf } from '#model/volumes/folders';
+import { namesOn } from '#model/volumes/names';
+import { LeavingTask, type Node, type NodeDrain } from '#proto/gen/swarm';
 
 export function tasksInDrain(view: ReadTx, node: Node): Omit<NodeDrain, 'volumes' | 'warnings'> {
   // A task without a container only attaches a stand-alone container to a network.

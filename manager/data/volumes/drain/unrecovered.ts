@@ -3,7 +3,7 @@
 import type { ReadTx } from '#manager/state/store/types';
 import { tieOf } from '#manager/tasks/scheduler/volumes/destination';
 import { recoveryCommand, recoveryOf } from '#manager/tasks/scheduler/volumes/recovery';
-import { trackedOn } from '#proto/model/volumes/tracked';
+import { trackedOn } from '#model/volumes/tracked';
 import { neededOn } from '../guard.ts';
 import { heirOf } from '../identity.ts';
 

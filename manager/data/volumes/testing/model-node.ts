@@ -1,9 +1,9 @@
 /** A node's side of the calls about volumes, on the `Host` of a `DataCluster`. Data is a list of writes. */
 import { ShoalError } from '#lib/errors';
 import type { Host } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
+import { timestampOfMs } from '#model/base/time';
 import type { VolumeRef, VolumeWork } from '#proto/gen/shoal';
 import { NodeVolume } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
 
 export interface Content {
   writes: readonly number[];

@@ -11,6 +11,12 @@ import type { CallOptions } from '#lib/rpc/types';
 import { eventsOf } from '#manager/state/events/derive';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { DataCluster, type Settings } from '#manager/tasks/scheduler/volumes/testing/data-cluster';
+import { putTarget } from '#model/backups/targets';
+import { deepEqual } from '#model/base/equal';
+import { observedState } from '#model/base/task-state';
+import { isOpen, volumeOperations } from '#model/volumes/operations';
+import { trackedVolumes } from '#model/volumes/tracked';
+import { mountedNames, volumeUsers } from '#model/volumes/users';
 import { CaptureVolumesRequestStep, VolumeProgress, type VolumeWork } from '#proto/gen/shoal';
 import {
   Annotations,
@@ -26,12 +32,6 @@ import {
   type TrackedVolume,
   type VolumeOperation,
 } from '#proto/gen/swarm';
-import { putTarget } from '#proto/model/backups/targets';
-import { deepEqual } from '#proto/model/equal';
-import { observedState } from '#proto/model/task-state';
-import { isOpen, volumeOperations } from '#proto/model/volumes/operations';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
-import { mountedNames, volumeUsers } from '#proto/model/volumes/users';
 import { beginBackup } from '../../backups/begin.ts';
 import { beginRestore, type RestoreRequest } from '../../backups/restore/begin.ts';
 import { beginMove } from '../begin.ts';

@@ -5,6 +5,11 @@ import { nullLogger } from '#lib/log';
 import { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
 import { type EdgeObservations, listRoutes } from '#manager/traffic/edge/route-status';
 import { TrafficTotals } from '#manager/traffic/edge/traffic';
+import { timestampOfMs } from '#model/base/time';
+import { hostCertificates } from '#model/edge/certificates';
+import { ownLevel } from '#model/levels/table';
+import { openProblems, severityText } from '#model/problems/open';
+import type { Labels } from '#model/settings/table';
 import { type BackendFault, EdgeTraffic } from '#proto/gen/shoal';
 import {
   Annotations,
@@ -13,11 +18,6 @@ import {
   type Problem,
   type RouteStatus,
 } from '#proto/gen/swarm';
-import { hostCertificates } from '#proto/model/edge/certificates';
-import { ownLevel } from '#proto/model/levels/table';
-import { openProblems, severityText } from '#proto/model/problems';
-import type { Labels } from '#proto/model/settings/table';
-import { timestampOfMs } from '#proto/model/time';
 import { ProblemKeeper } from '../keeper.ts';
 import { changeNode } from './watch.ts';
 

@@ -3,6 +3,8 @@
  * certificates, which ones the rotation waits for, and whether it can finish.
  */
 import { chainProblem } from '#lib/tls/verify';
+import { msOfTimestamp } from '#model/base/time';
+import { expectedTlsInfo, isSameIssuer } from '#model/cluster/tls-info';
 import {
   IssuanceStatusState,
   type Node,
@@ -11,8 +13,6 @@ import {
   type RootCA,
   type RootRotation,
 } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
-import { expectedTlsInfo, isSameIssuer } from '#proto/model/tls-info';
 import { textOf } from '../cluster-signer.ts';
 
 /** Limits the load: each renewal costs the leader a handshake, a signature and a transaction. */

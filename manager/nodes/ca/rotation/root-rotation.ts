@@ -4,10 +4,10 @@
  */
 
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { Timeline } from '#manager/model/timeline';
 import { type RandomLoopDeps, wakeOn } from '#manager/state/loop/leader-loop';
 import type { WriteTx } from '#manager/state/store/types';
 import { IssuanceStatus, IssuanceStatusState, type Node } from '#proto/gen/swarm';
-import { Timeline } from '#proto/model/clocks/timeline';
 import { finishRotation } from './next-root.ts';
 import { IssuerCheck, planRotation, type RotationPlan } from './plan.ts';
 

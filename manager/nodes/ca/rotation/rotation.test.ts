@@ -11,6 +11,7 @@ import { generateKey } from '#lib/tls/keys';
 import { chainProblem, issuerOf, rootDigest } from '#lib/tls/verify';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import type { Store } from '#manager/state/store/types';
+import { expectedTlsInfo, isSameIssuer, issuerInfo } from '#model/cluster/tls-info';
 import {
   CAConfig,
   Certificate,
@@ -25,7 +26,6 @@ import {
   NodeTLSInfo,
   type RootCA,
 } from '#proto/gen/swarm';
-import { expectedTlsInfo, isSameIssuer, issuerInfo } from '#proto/model/tls-info';
 import { createClusterRoot, createClusterSecurity, rootCaOf } from '../cluster-security.ts';
 import { signerOf, textOf } from '../cluster-signer.ts';
 import { parseToken } from '../join-token.ts';

@@ -5,8 +5,8 @@ import { seededRandom } from '#lib/random';
 import type { CallContext } from '#lib/rpc/types';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { createHeldStore, createTestStore } from '#manager/state/store/testing/test-store';
+import { ownLevel } from '#model/levels/table';
 import { Node, NodeDescription, SessionRequest } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
 import { Dispatcher } from '../dispatcher.ts';
 
 /** A dispatcher's dependencies in a swarm without other managers and without lost tasks. */

@@ -10,6 +10,7 @@ import type { CallContext, Handlers } from '#lib/rpc/types';
 import { Wakeup } from '#lib/signal';
 import type { RandomLoopDeps } from '#manager/state/loop/leader-loop';
 import type { Commit } from '#manager/state/store/types';
+import { isDown } from '#model/node/basics';
 import {
   type LogBrokerService,
   LogSelector,
@@ -19,7 +20,6 @@ import {
   PublishLogsResponse,
   SubscriptionMessage,
 } from '#proto/gen/swarm';
-import { isDown } from '#proto/model/node/basics';
 import { downError, notPartOf } from '../listeners.ts';
 import { nameOfNode } from '../node-name.ts';
 import { noticesPerNodeMax, subscriptionsMax, subscriptionsPerNodeMax } from './limits.ts';

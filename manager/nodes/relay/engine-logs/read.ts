@@ -1,13 +1,13 @@
 /** `Relay.ReadEngineLogs`: the leader answers for a Docker Engine as an agent does for its node. */
 
 import { ShoalError } from '#lib/errors';
+import { mergeTaskLogs, type TaskLogSource } from '#model/logging/merge-tasks';
 import {
   createReadLogsResponse,
   type ReadEngineLogsRequest,
   type ReadLogsRequest,
   type ReadLogsResponse,
 } from '#proto/gen/shoal';
-import { mergeTaskLogs, type TaskLogSource } from '#proto/model/logging/merge-tasks';
 import { type EngineLogDeps, EngineTaskLog } from './task-log.ts';
 
 export async function* readEngineLogs(

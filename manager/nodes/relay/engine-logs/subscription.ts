@@ -2,8 +2,8 @@
 import type { Clock } from '#lib/clock';
 import type { ShoalError } from '#lib/errors';
 import { Wakeup } from '#lib/signal';
+import { runBytes } from '#model/logging/line-run';
 import type { LogMessage } from '#proto/gen/swarm';
-import { runBytes } from '#proto/model/logging/line-run';
 import { bufferBytesMax } from './limits.ts';
 
 function bytesOf({ data, attrs }: LogMessage): number {

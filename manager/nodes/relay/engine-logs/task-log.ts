@@ -7,6 +7,8 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { MergeControl } from '#lib/merge/merge';
 import type { Store } from '#manager/state/store/types';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { parseRfc3339, rfc3339, timestampOfMs } from '#model/base/time';
 import {
   createTaskLogLine,
   LogLineKind,
@@ -15,8 +17,6 @@ import {
   type TaskLogRequest,
 } from '#proto/gen/shoal';
 import { type LogMessage, LogStream, LogSubscriptionOptions } from '#proto/gen/swarm';
-import { isTerminal, observedState } from '#proto/model/task-state';
-import { parseRfc3339, rfc3339, timestampOfMs } from '#proto/model/time';
 import type { LogBroker } from './broker.ts';
 import { lastLinesMs, silenceDeadlineMs } from './limits.ts';
 

@@ -7,6 +7,11 @@ import { abortable } from '#lib/signal';
 import { context, createFixture } from '#manager/control/testing/fixture';
 import { judgeFollowedStacks } from '#manager/health/problems/git';
 import { allDeployments } from '#manager/state/history/records';
+import { stackLabel } from '#model/access/roles';
+import { users } from '#model/access/users';
+import { followedStacks } from '#model/git/followed';
+import { gitLimits } from '#model/git/limits';
+import type { GitOutcome } from '#model/git/order';
 import {
   Annotations,
   BeginDeploymentRequest,
@@ -19,11 +24,6 @@ import {
   User,
   UserSpec,
 } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
-import { users } from '#proto/model/access/users';
-import { followedStacks } from '#proto/model/git/followed';
-import { gitLimits } from '#proto/model/git/limits';
-import type { GitOutcome } from '#proto/model/git/order';
 import { GitFollower, type GitRun } from '../follower.ts';
 
 export const url = 'https://git.test/shop.git';

@@ -1,5 +1,5 @@
 /** The text of a deployment's log, which keeps its beginning and its end. Pure. */
-import { logLimits } from '#proto/model/revision/deployment';
+import { logLimits } from '#model/updates/deployment';
 
 export interface LogText {
   /** All that were written. */

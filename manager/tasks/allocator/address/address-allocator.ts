@@ -3,8 +3,8 @@
  * why none is available.
  */
 import { formatIp, parseIp } from '#lib/ip/ip-block';
+import { isLan, networkName } from '#model/network/network';
 import type { Network } from '#proto/gen/swarm';
-import { isLan, networkName } from '#proto/model/network';
 import { addressQuarantineMs } from '../limits.ts';
 import { hostOf, keyOf, type Releases } from '../releases.ts';
 import type { AddressIndex } from './address-index.ts';

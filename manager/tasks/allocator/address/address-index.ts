@@ -4,6 +4,8 @@
  * follows the commits in between.
  */
 import type { Commit, ReadTx } from '#manager/state/store/types';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { isMesh } from '#model/network/network';
 import type {
   EndpointVirtualIP,
   Network,
@@ -12,8 +14,6 @@ import type {
   Service,
   Task,
 } from '#proto/gen/swarm';
-import { isMesh } from '#proto/model/network';
-import { isTerminal, observedState } from '#proto/model/task-state';
 import { hostOf } from '../releases.ts';
 import { AddressPool } from './pool.ts';
 

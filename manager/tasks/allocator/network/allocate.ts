@@ -5,16 +5,8 @@
 
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
-import {
-  Driver,
-  IPAMConfig,
-  IPAMConfigAddressFamily,
-  IPAMOptions,
-  type Network,
-  NetworkSpec,
-} from '#proto/gen/swarm';
-import { vniMax } from '#proto/model/limits';
-import { defaultGatewayRange } from '#proto/model/mesh/gateway-range';
+import { vniMax } from '#model/base/limits';
+import { defaultGatewayRange } from '#model/network/gateway-range';
 import {
   isLan,
   isNodeLocal,
@@ -23,7 +15,15 @@ import {
   overlayDriver,
   vniOf,
   vniOption,
-} from '#proto/model/network';
+} from '#model/network/network';
+import {
+  Driver,
+  IPAMConfig,
+  IPAMConfigAddressFamily,
+  IPAMOptions,
+  type Network,
+  NetworkSpec,
+} from '#proto/gen/swarm';
 import { vniMin } from '../limits.ts';
 import { keyOf, type Releases } from '../releases.ts';
 import { allocateSubnets } from './subnets.ts';

@@ -5,8 +5,8 @@
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { ingressNetworkName, overlayDriver, predefinedLabel } from '#model/network/network';
 import { Annotations, Driver, Network, NetworkSpec } from '#proto/gen/swarm';
-import { ingressNetworkName, overlayDriver, predefinedLabel } from '#proto/model/network';
 import type { Releases } from '../releases.ts';
 import { allocateNetwork, gatewayIpam } from './allocate.ts';
 

@@ -7,7 +7,7 @@ import { isShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
-import { isTerminal, observedState } from '#proto/model/task-state';
+import { isTerminal, observedState } from '#model/base/task-state';
 import type { Releases } from '../releases.ts';
 import { allocateNetwork, isNetworkAllocated } from './allocate.ts';
 import { addDefaultNetworks } from './default-networks.ts';

@@ -18,6 +18,12 @@ import {
   parseIpBlock,
 } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/state/store/types';
+import { isEmpty, wantedPrefix } from '#model/checks/network';
+import { defaultAddressPools, defaultSubnetSize } from '#model/cluster/defaults';
+import { gatewayPrefix6 } from '#model/network/gateway-ipv6';
+import { gatewayRangeOf, ipv4Blocks, vicinityOf } from '#model/network/gateway-range';
+import { addressesOfNode, networksOfNodes } from '#model/network/machine-addresses';
+import { isLan, networkName } from '#model/network/network';
 import {
   IPAMConfig,
   IPAMConfigAddressFamily,
@@ -25,12 +31,6 @@ import {
   type Network,
   type NetworkSpec,
 } from '#proto/gen/swarm';
-import { defaultAddressPools, defaultSubnetSize } from '#proto/model/cluster-defaults';
-import { gatewayPrefix6 } from '#proto/model/mesh/gateway-ipv6';
-import { gatewayRangeOf, ipv4Blocks, vicinityOf } from '#proto/model/mesh/gateway-range';
-import { isLan, networkName } from '#proto/model/network';
-import { addressesOfNode, networksOfNodes } from '#proto/model/node/addresses';
-import { isEmpty, wantedPrefix } from '#proto/model/validate/network';
 import { ipv6SubnetPrefix, subnetsTriedMax } from '../limits.ts';
 import { keyOf, type Releases } from '../releases.ts';
 

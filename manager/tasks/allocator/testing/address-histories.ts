@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
+import { isTerminal, observedState } from '#model/base/task-state';
 import { IPAMConfig, TaskState } from '#proto/gen/swarm';
-import { isTerminal, observedState } from '#proto/model/task-state';
 import { addressQuarantineMs } from '../limits.ts';
 import { type AllocatorBench, lan, withBench } from './allocator-bench.ts';
 

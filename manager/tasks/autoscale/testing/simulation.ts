@@ -7,9 +7,9 @@
 import { must } from '#lib/assert';
 import { type Random, seededRandom } from '#lib/random';
 import { nanosPerCpu } from '#lib/time-units';
+import { parseScalePolicy, type ScalePolicy } from '#model/scaling/scale-policy';
+import { settings } from '#model/settings/table';
 import { Annotations, ServiceSpec } from '#proto/gen/swarm';
-import { parseScalePolicy, type ScalePolicy } from '#proto/model/scaling/scale-policy';
-import { settings } from '#proto/model/settings/table';
 import { type Damping, decide, defaultDamping, newTrend, periodMs } from '../damping.ts';
 import { type CpuSample, cpuDemand } from '../demand.ts';
 

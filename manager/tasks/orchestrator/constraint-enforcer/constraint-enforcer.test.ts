@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fullReconcilePeriodMs } from '#manager/state/loop/leader-loop';
+import { observedState } from '#model/base/task-state';
+import { durationOfMs } from '#model/base/time';
 import {
   Annotations,
   ContainerSpec,
@@ -19,8 +21,6 @@ import {
   TaskState,
   UpdateConfig,
 } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
-import { durationOfMs } from '#proto/model/time';
 import { makeTask, type TaskFacts } from '../testing/tasks.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
 import { planEviction } from './plan.ts';

@@ -5,8 +5,8 @@
 
 import { checkCost, type Planner, type RandomLoopDeps } from '#manager/state/loop/leader-loop';
 import type { Commit, WriteTx } from '#manager/state/store/types';
+import { isLost } from '#model/node/basics';
 import { NodeSpecAvailability, type Placement, type Service, type Task } from '#proto/gen/swarm';
-import { isLost } from '#proto/model/node/basics';
 import { changedNodes } from '../relevance.ts';
 import { specVersionOf } from '../task.ts';
 import { isPaused, isUnderWay } from '../update/status.ts';

@@ -4,9 +4,9 @@
  */
 
 import { addCount } from '#lib/collections';
+import { isOneOff } from '#model/service/one-off';
+import { isOnNode } from '#model/volumes/drain';
 import type { GenericResource, Node, Placement, Resources, Task } from '#proto/gen/swarm';
-import { isOneOff } from '#proto/model/one-off';
-import { isOnNode } from '#proto/model/volumes/drain';
 import { placementCheck } from '../placement.ts';
 import { compareAge } from '../slot.ts';
 import { isActive } from '../task.ts';

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import type { Condition } from '#model/settings/types/dependencies';
 import {
   ContainerStatus,
   GlobalJob,
@@ -15,7 +16,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import type { Condition } from '#proto/model/settings/dependencies';
 import { makeTask, type TaskFacts } from '../testing/tasks.ts';
 import { isMet } from './conditions.ts';
 

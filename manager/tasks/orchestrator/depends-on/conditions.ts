@@ -1,4 +1,14 @@
 /** Decides whether a dependency is met: a pure function of the other service and its tasks. */
+
+import { hasFailed, observedState } from '#model/base/task-state';
+import { isLost } from '#model/node/basics';
+import { isPassedOver } from '#model/probes/primary';
+import { isUnready } from '#model/probes/ready';
+import { desiredReplicas } from '#model/scaling/replicas';
+import { isGlobal, replicasOf, serviceModeOf } from '#model/service/defaults';
+import { isJob, isOfIteration } from '#model/service/iteration';
+import type { Dependency } from '#model/settings/types/dependencies';
+import { makesSameContainer } from '#model/updates/container-identity';
 import {
   type Service,
   type Task,
@@ -6,15 +16,6 @@ import {
   TaskState,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { isLost } from '#proto/model/node/basics';
-import { isPassedOver } from '#proto/model/primary';
-import { isUnready } from '#proto/model/ready';
-import { makesSameContainer } from '#proto/model/revision/container-identity';
-import { isJob, isOfIteration } from '#proto/model/revision/iteration';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
-import type { Dependency } from '#proto/model/settings/dependencies';
-import { isGlobal, replicasOf, serviceModeOf } from '#proto/model/spec-defaults';
-import { hasFailed, observedState } from '#proto/model/task-state';
 import { groupSlots, representatives, type Slot } from '../slot.ts';
 import { isActive, type NodeLookup, specVersionOf } from '../task.ts';
 

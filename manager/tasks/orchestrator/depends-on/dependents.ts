@@ -1,8 +1,8 @@
 /** Finds the services that wait for a changed one, so that they are planned again. */
 import { SetMap } from '#lib/collections';
 import type { Commit } from '#manager/state/store/types';
-import { isUnready } from '#proto/model/ready';
-import { observedState } from '#proto/model/task-state';
+import { observedState } from '#model/base/task-state';
+import { isUnready } from '#model/probes/ready';
 
 export class Dependents {
   /** By lower-case name: the ids of the services that wait for it. */

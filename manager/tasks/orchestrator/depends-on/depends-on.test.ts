@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { observedState } from '#model/base/task-state';
 import { Duration } from '#proto/gen/google';
 import {
   Annotations,
@@ -18,7 +19,6 @@ import {
   UpdateConfig,
   UpdateConfigFailureAction,
 } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
 import { isActive } from '../task.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
 

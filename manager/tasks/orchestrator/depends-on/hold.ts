@@ -1,10 +1,11 @@
 /** The dependency part of a plan: prepares tasks on their nodes and lets them wait there. */
+
+import { observedState } from '#model/base/task-state';
+import { timestampOfMs } from '#model/base/time';
+import { statusFor } from '#model/reasons/task';
+import { replicasOf, serviceModeOf } from '#model/service/defaults';
+import { dependenciesOf } from '#model/service/depends-on';
 import { DependenciesMet, type Task, TaskState } from '#proto/gen/swarm';
-import { dependenciesOf } from '#proto/model/depends-on';
-import { statusFor } from '#proto/model/reasons/task';
-import { replicasOf, serviceModeOf } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
-import { timestampOfMs } from '#proto/model/time';
 import type { Draft } from '../draft.ts';
 import { placeKeptMs } from '../limits.ts';
 import { volumeInUse } from '../restart/shared-volume.ts';

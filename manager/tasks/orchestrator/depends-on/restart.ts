@@ -3,10 +3,11 @@
  * A task is restarted if it has run since before the end of that update, so nothing needs to be
  * stored.
  */
+
+import { msOfTimestamp } from '#model/base/time';
+import { runsReady } from '#model/probes/ready';
+import { dependenciesOf } from '#model/service/depends-on';
 import { type Task, UpdateStatusUpdateState } from '#proto/gen/swarm';
-import { dependenciesOf } from '#proto/model/depends-on';
-import { runsReady } from '#proto/model/ready';
-import { msOfTimestamp } from '#proto/model/time';
 import type { Draft } from '../draft.ts';
 import { replaceTasks } from '../restart/restart.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';

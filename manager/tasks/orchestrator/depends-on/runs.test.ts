@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { errorWith } from '#manager/control/testing/fixture';
+import { observedState } from '#model/base/task-state';
+import { isOfIteration } from '#model/service/iteration';
 import {
   Annotations,
   GlobalJob,
@@ -17,8 +19,6 @@ import {
   UpdateConfigUpdateOrder,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { isOfIteration } from '#proto/model/revision/iteration';
-import { observedState } from '#proto/model/task-state';
 import { type Edit, imageOf, ReleaseCluster } from '../release/testing/release-cluster.ts';
 import { isActive, specVersionOf } from '../task.ts';
 import type { Behaviour, ServiceChange } from '../testing/test-cluster.ts';

@@ -2,14 +2,14 @@
  * A migration waits for its dependencies before each run. A job's run is its iteration. For an ordinary
  * service, this finds out from the tasks whether it is a migration, and whether a run is to begin.
  */
+
+import type { Reason } from '#model/reasons/sentences';
+import { openRelease } from '#model/release/release';
+import { isScheduled } from '#model/schedule/status';
+import { isGlobal } from '#model/service/defaults';
+import { dependenciesOf } from '#model/service/depends-on';
+import { isJob } from '#model/service/iteration';
 import { NodeSpecAvailability, type Service, type Task } from '#proto/gen/swarm';
-import { dependenciesOf } from '#proto/model/depends-on';
-import type { Reason } from '#proto/model/reasons/sentences';
-import { openRelease } from '#proto/model/release/release';
-import { isJob } from '#proto/model/revision/iteration';
-import { mayRunOnce } from '#proto/model/revision/migration';
-import { isScheduled } from '#proto/model/schedule/status';
-import { isGlobal } from '#proto/model/spec-defaults';
 import { Draft } from '../draft.ts';
 import type { PlanInput } from '../plan.ts';
 import { representatives } from '../slot.ts';
@@ -17,6 +17,7 @@ import { isActive, specVersionOf } from '../task.ts';
 import { isRollback } from '../update/config.ts';
 import { isDirty } from '../update/dirty.ts';
 import { isUnderWay } from '../update/status.ts';
+import { mayRunOnce } from './migration.ts';
 import { awaitedBy, type ServiceLookup } from './wait.ts';
 
 /**

@@ -4,14 +4,14 @@
  * migration waits before each run (`runs.ts`), and an update until jobs have completed.
  */
 
+import { observedState } from '#model/base/task-state';
+import type { Reason } from '#model/reasons/sentences';
+import { isScheduled } from '#model/schedule/status';
+import { dependenciesOf } from '#model/service/depends-on';
+import { isOfIteration } from '#model/service/iteration';
+import { settings } from '#model/settings/table';
+import type { Dependency } from '#model/settings/types/dependencies';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
-import { dependenciesOf } from '#proto/model/depends-on';
-import type { Reason } from '#proto/model/reasons/sentences';
-import { isOfIteration } from '#proto/model/revision/iteration';
-import { isScheduled } from '#proto/model/schedule/status';
-import type { Dependency } from '#proto/model/settings/dependencies';
-import { settings } from '#proto/model/settings/table';
-import { observedState } from '#proto/model/task-state';
 import { isActive, type NodeLookup } from '../task.ts';
 import { hasUnknownResult, isMet, type Target } from './conditions.ts';
 

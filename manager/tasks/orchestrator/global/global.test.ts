@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { observedState } from '#model/base/task-state';
 import {
   NodeSpecAvailability,
   NodeStatusState,
@@ -7,7 +8,6 @@ import {
   TaskState,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
 import { TestCluster } from '../testing/test-cluster.ts';
 
 async function withCluster(body: (cluster: TestCluster) => Promise<void>): Promise<void> {

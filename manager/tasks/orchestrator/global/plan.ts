@@ -3,9 +3,9 @@
  * depends only on the stored objects and the time.
  */
 
+import { isLost } from '#model/node/basics';
+import { outlastsReplicas } from '#model/volumes/drain';
 import { type Node, NodeSpecAvailability, type Task, TaskState } from '#proto/gen/swarm';
-import { isLost } from '#proto/model/node/basics';
-import { outlastsReplicas } from '#proto/model/volumes/drain';
 import { runEarlierRevision } from '../depends-on/earlier.ts';
 import { checkDependencies } from '../depends-on/hold.ts';
 import { Draft } from '../draft.ts';

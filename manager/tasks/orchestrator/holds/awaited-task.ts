@@ -2,9 +2,10 @@
  * An update spares the task that requests wait for, until it has answered them. Otherwise no task would
  * ever serve while updates come faster than a task starts.
  */
+
+import { observedState } from '#model/base/task-state';
+import { runsReady } from '#model/probes/ready';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { runsReady } from '#proto/model/ready';
-import { observedState } from '#proto/model/task-state';
 import type { Draft } from '../draft.ts';
 import { firstAnswersMs } from '../limits.ts';
 import { activeTasks, enteredAtMs, type SlotKey } from '../slot.ts';

@@ -3,6 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { must } from '#lib/assert';
+import { observedState } from '#model/base/task-state';
+import { ownLevel } from '#model/levels/table';
+import { runsReady } from '#model/probes/ready';
 import {
   Annotations,
   Cluster,
@@ -22,9 +25,6 @@ import {
   UpdateConfigFailureAction,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { runsReady } from '#proto/model/ready';
-import { observedState } from '#proto/model/task-state';
 import { runs } from '#test/support/runs';
 import { firstAnswersMs } from '../limits.ts';
 import { type ServiceChange, TestCluster } from '../testing/test-cluster.ts';

@@ -1,15 +1,15 @@
 /** Decides which routes hold their requests, and for which stopped task. Pure. */
 import { contentKeyOf } from '#manager/state/store/store';
 import type { ReadTx } from '#manager/state/store/types';
+import { stackOf } from '#model/access/roles';
+import { holdsRoutes, isMarkedDatabase, isRoutedService } from '#model/edge/routes';
+import { frontsOf } from '#model/edge/upstreams';
+import { attachmentsOf } from '#model/network/network';
+import { specInForce } from '#model/service/depends-on';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
 import type { TableHold } from '#proto/gen/shoal';
 import type { Service, Task } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { specInForce } from '#proto/model/depends-on';
-import { holdsRoutes, isMarkedDatabase, isRoutedService } from '#proto/model/edge/routes';
-import { frontsOf } from '#proto/model/edge/upstreams';
-import { attachmentsOf } from '#proto/model/network';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
 import { plannedStopsOf } from './planned-stops.ts';
 
 function waitMsOf(service: Service): number {

@@ -1,17 +1,18 @@
 /** Finds the tasks whose planned stop has left their service without a task that serves. Pure. */
+
+import { isServing } from '#manager/model/release-transitions';
 import { versionOf } from '#manager/state/store/store';
 import type { ReadTx } from '#manager/state/store/types';
+import { observedState } from '#model/base/task-state';
+import { msOfTimestamp } from '#model/base/time';
+import { hasRoutes, holdsRoutes } from '#model/edge/routes';
+import { isPassedOver } from '#model/probes/primary';
+import { isUnready } from '#model/probes/ready';
+import { isStandby } from '#model/release/release';
+import { isGlobal } from '#model/service/defaults';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
-import { hasRoutes, holdsRoutes } from '#proto/model/edge/routes';
-import { isPassedOver } from '#proto/model/primary';
-import { isUnready } from '#proto/model/ready';
-import { isStandby } from '#proto/model/release/release';
-import { isServing } from '#proto/model/release/transitions';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
-import { isGlobal } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
 import { groupSlots, type Slot } from '../slot.ts';
 import { endedByItself, isActive, reportedAtMs, specVersionOf } from '../task.ts';
 import { isRollback } from '../update/config.ts';

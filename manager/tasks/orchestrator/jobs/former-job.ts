@@ -1,6 +1,7 @@
 /** The part of a plan for an ordinary service that has been a job: a migration may change its form. */
+
+import { stopGraceMs } from '#model/service/defaults';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { stopGraceMs } from '#proto/model/spec-defaults';
 import type { Draft } from '../draft.ts';
 import { stopWaitMs } from '../limits.ts';
 import { createdAtMs, mayStillRun, specVersionOf } from '../task.ts';

@@ -2,8 +2,9 @@
  * Plans a global job: one completion on each node that matches the constraints, also on nodes that
  * join later. Tasks of a node that is down are left alone, because no other node can replace them.
  */
+
+import { isBetweenRuns } from '#model/schedule/status';
 import { type Node, NodeSpecAvailability, TaskState } from '#proto/gen/swarm';
-import { isBetweenRuns } from '#proto/model/schedule/status';
 import { checkDependencies, replacePreparedTasks } from '../depends-on/hold.ts';
 import { Draft } from '../draft.ts';
 import { placementCheck } from '../placement.ts';

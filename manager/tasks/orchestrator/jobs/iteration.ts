@@ -2,11 +2,12 @@
  * The parts of a plan that both kinds of jobs share. Within an iteration, a slot is tried until one
  * of its tasks completes or its restart policy gives up.
  */
+
+import { observedState } from '#model/base/task-state';
+import { isLost } from '#model/node/basics';
+import { finishedJobStatus, isScheduled } from '#model/schedule/status';
+import { isOfIteration } from '#model/service/iteration';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { isLost } from '#proto/model/node/basics';
-import { isOfIteration } from '#proto/model/revision/iteration';
-import { finishedJobStatus, isScheduled } from '#proto/model/schedule/status';
-import { observedState } from '#proto/model/task-state';
 import type { Draft } from '../draft.ts';
 import { restartTasks } from '../restart/restart.ts';
 import type { Slot, SlotKey } from '../slot.ts';

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { observedState } from '#model/base/task-state';
+import { isOfIteration } from '#model/service/iteration';
 import { Duration } from '#proto/gen/google';
 import {
   GlobalJob,
@@ -13,8 +15,6 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { isOfIteration } from '#proto/model/revision/iteration';
-import { observedState } from '#proto/model/task-state';
 import { TestCluster } from '../testing/test-cluster.ts';
 
 const { COMPLETE, FAILED, SHUTDOWN } = TaskState;

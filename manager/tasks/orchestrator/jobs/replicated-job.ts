@@ -3,11 +3,11 @@
  * run at the same time. Slot numbers start at 0, because the docker client counts from there.
  */
 import { must } from '#lib/assert';
+import { msOfTimestamp } from '#model/base/time';
+import { isBetweenRuns } from '#model/schedule/status';
+import { stopGraceMs } from '#model/service/defaults';
+import { isOfIteration } from '#model/service/iteration';
 import { type ReplicatedJob, type Task, TaskState } from '#proto/gen/swarm';
-import { isOfIteration } from '#proto/model/revision/iteration';
-import { isBetweenRuns } from '#proto/model/schedule/status';
-import { stopGraceMs } from '#proto/model/spec-defaults';
-import { msOfTimestamp } from '#proto/model/time';
 import { checkDependencies, replacePreparedTasks } from '../depends-on/hold.ts';
 import { Draft } from '../draft.ts';
 import { stopWaitMs } from '../limits.ts';

@@ -4,19 +4,19 @@
  */
 
 import type { ReadTx } from '#manager/state/store/types';
-import { type Cluster, type Service, type Task, TaskState } from '#proto/gen/swarm';
-import { specInForce } from '#proto/model/depends-on';
-import { isDown } from '#proto/model/node/basics';
-import { oneOffOf } from '#proto/model/one-off';
-import { isSideBySide } from '#proto/model/release/release';
+import { observedState } from '#model/base/task-state';
+import { msOfTimestamp } from '#model/base/time';
+import { isDown } from '#model/node/basics';
+import { isSideBySide } from '#model/release/release';
 import {
   defaultTaskHistoryLimit,
   restartPolicyOf,
   taskHistoryLimitOf,
-} from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
-import { lastWithContainer, nodeBoundSources } from '#proto/model/volumes/node-bound';
+} from '#model/service/defaults';
+import { specInForce } from '#model/service/depends-on';
+import { oneOffOf } from '#model/service/one-off';
+import { lastWithContainer, nodeBoundSources } from '#model/volumes/node-bound';
+import { type Cluster, type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { predecessorOf } from '../restart/delay.ts';
 import { compareAge } from '../slot.ts';
 import { endedByItself, isFinal, type NodeLookup, specVersionOf } from '../task.ts';

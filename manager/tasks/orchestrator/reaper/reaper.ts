@@ -10,13 +10,13 @@ import {
   type TableView,
   type WriteTx,
 } from '#manager/state/store/types';
+import { observedState } from '#model/base/task-state';
+import { runsReady } from '#model/probes/ready';
+import { serviceModeOf } from '#model/service/defaults';
+import { isJob, isOfIteration } from '#model/service/iteration';
+import { isUnattended } from '#model/service/one-off';
+import { nodeBoundSources } from '#model/volumes/node-bound';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
-import { isUnattended } from '#proto/model/one-off';
-import { runsReady } from '#proto/model/ready';
-import { isJob, isOfIteration } from '#proto/model/revision/iteration';
-import { serviceModeOf } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import { causesHolds, plannedStopsOf } from '../holds/planned-stops.ts';
 import {
   firstAttempt,

@@ -5,6 +5,9 @@ import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { putRevision } from '#manager/state/history/storage';
 import { createTestStore } from '#manager/state/store/testing/test-store';
+import { carriedPathLabel } from '#model/files/carried';
+import { variablesOfLabel } from '#model/secrets/decrypted';
+import { settings } from '#model/settings/table';
 import {
   Annotations,
   Config,
@@ -22,9 +25,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { carriedPathLabel } from '#proto/model/files/carried';
-import { variablesOfLabel } from '#proto/model/secrets/decrypted';
-import { settings } from '#proto/model/settings/table';
 import { unusedVersionPeriodMs } from '../limits.ts';
 import { unusedVersions, VersionReaper } from './version-reaper.ts';
 

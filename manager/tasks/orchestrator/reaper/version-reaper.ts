@@ -6,10 +6,10 @@ import { ReconcileLoop } from '#lib/reconcile-loop';
 import { serviceRevisions } from '#manager/state/history/storage';
 import type { RandomLoopDeps } from '#manager/state/loop/leader-loop';
 import type { ReadTx } from '#manager/state/store/types';
+import { carriedPathLabel } from '#model/files/carried';
+import { replacedName, versionNumber } from '#model/secrets/data-version';
+import { hasVariables } from '#model/secrets/decrypted';
 import type { Secret, TaskSpec } from '#proto/gen/swarm';
-import { carriedPathLabel } from '#proto/model/files/carried';
-import { replacedName, versionNumber } from '#proto/model/revision/data-version';
-import { hasVariables } from '#proto/model/secrets/decrypted';
 import { carriedVersionsKept, unusedVersionPeriodMs } from '../limits.ts';
 import { hasEnded } from '../task.ts';
 

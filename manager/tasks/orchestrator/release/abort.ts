@@ -1,6 +1,7 @@
 /** Aborts a release whose canary has failed. */
+
+import { isCanary, isSideBySide, openRelease } from '#model/release/release';
 import { ReleaseStatusState, ReleaseVerdictResult, type Service } from '#proto/gen/swarm';
-import { isCanary, isSideBySide, openRelease } from '#proto/model/release/release';
 import type { Draft } from '../draft.ts';
 import { activeTasks } from '../slot.ts';
 import { endedByItself, mustLeave } from '../task.ts';

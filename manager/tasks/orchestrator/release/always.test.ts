@@ -3,6 +3,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { isShoalError } from '#lib/errors';
+import { isUpdateOpen } from '#manager/model/open-update';
+import { observedState } from '#model/base/task-state';
+import { isCanary, isSideBySide, isStandby, openRelease } from '#model/release/release';
+import { desiredReplicas } from '#model/scaling/replicas';
 import {
   NodeStatusState,
   ReleaseStatusState,
@@ -10,10 +14,6 @@ import {
   TaskState,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { isCanary, isSideBySide, isStandby, openRelease } from '#proto/model/release/release';
-import { isUpdateOpen } from '#proto/model/scaling/open-update';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
-import { observedState } from '#proto/model/task-state';
 import { runs } from '#test/support/runs';
 import { isActive } from '../task.ts';
 import { imageOf, ReleaseCluster } from './testing/release-cluster.ts';

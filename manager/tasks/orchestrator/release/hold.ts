@@ -6,19 +6,19 @@
 import { must } from '#lib/assert';
 import { durationText } from '#lib/text/units';
 import { nsPerMs } from '#lib/time-units';
+import { currentStep, isServing, passedStep, replacing } from '#manager/model/release-transitions';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { routesOf } from '#model/edge/routes';
+import { isUnready } from '#model/probes/ready';
+import { type Reason, sentenceOf } from '#model/reasons/sentences';
+import { canaryCount, type ReleasePolicy, releasePolicyOf } from '#model/release/release';
+import { desiredReplicas } from '#model/scaling/replicas';
 import {
   type ReleaseStatus,
   ReleaseStatusState,
   ReleaseVerdictResult,
   type Task,
 } from '#proto/gen/swarm';
-import { routesOf } from '#proto/model/edge/routes';
-import { isUnready } from '#proto/model/ready';
-import { type Reason, sentenceOf } from '#proto/model/reasons/sentences';
-import { canaryCount, type ReleasePolicy, releasePolicyOf } from '#proto/model/release/release';
-import { currentStep, isServing, passedStep, replacing } from '#proto/model/release/transitions';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 import { awaitedByUpdate } from '../depends-on/wait.ts';
 import type { Draft } from '../draft.ts';
 import { progressDeadlineMs } from '../update/progress.ts';

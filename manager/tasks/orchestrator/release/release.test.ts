@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { context } from '#manager/control/testing/fixture';
 import { eventsOf } from '#manager/state/events/derive';
+import { tableReleaseOf } from '#model/release/release';
 import {
   ListTasksRequestFilters,
   ReleaseStatusState,
@@ -11,7 +12,6 @@ import {
   UpdateConfigUpdateOrder,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { tableReleaseOf } from '#proto/model/release/release';
 import { imageOf, ReleaseCluster } from './testing/release-cluster.ts';
 
 const { HOLDING, PROMOTED, COMPLETED, ABORTED } = ReleaseStatusState;

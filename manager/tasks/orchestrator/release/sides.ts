@@ -2,9 +2,10 @@
  * Keeps the two sides of a release filled. Each side is a draft with only its own tasks, so the rules
  * for restarts and scaling apply to it as to a service without a release.
  */
+
+import { isServing } from '#manager/model/release-transitions';
+import { isCanary, isDiscarded } from '#model/release/release';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
-import { isCanary, isDiscarded } from '#proto/model/release/release';
-import { isServing } from '#proto/model/release/transitions';
 import type { Draft } from '../draft.ts';
 import { advanceDrains } from '../replicated/drain.ts';
 import { scale } from '../replicated/scale.ts';

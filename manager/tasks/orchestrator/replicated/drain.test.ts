@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
+import { observedState } from '#model/base/task-state';
+import { mayRunTwice } from '#model/updates/order';
 import {
   Annotations,
   ContainerSpec,
@@ -17,8 +19,6 @@ import {
   UpdateConfigUpdateOrder,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { mayRunTwice } from '#proto/model/edge/update-order';
-import { observedState } from '#proto/model/task-state';
 import { drainDeadlineMs, stopWaitMs } from '../limits.ts';
 import { ReleaseCluster } from '../release/testing/release-cluster.ts';
 import { isActive } from '../task.ts';

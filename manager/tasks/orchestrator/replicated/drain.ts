@@ -6,6 +6,15 @@
  *
  * A plain drain gives up waiting after a deadline, or if the task is stuck. A careful one never does.
  */
+
+import { hasFailed, observedState } from '#model/base/task-state';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
+import { hasReadyCheck, readyTimeoutMsOf } from '#model/probes/ready';
+import { isSideBySide } from '#model/release/release';
+import { desiredReplicas } from '#model/scaling/replicas';
+import { updateConfigOf } from '#model/updates/defaults';
+import { mayRunTwice } from '#model/updates/order';
+import { awaitsSuccessor, isCarefulDrain } from '#model/volumes/drain';
 import {
   NodeSpecAvailability,
   NodeStatusState,
@@ -14,14 +23,6 @@ import {
   TaskState,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
-import { mayRunTwice } from '#proto/model/edge/update-order';
-import { hasReadyCheck, readyTimeoutMsOf } from '#proto/model/ready';
-import { isSideBySide } from '#proto/model/release/release';
-import { updateConfigOf } from '#proto/model/revision/update-defaults';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
-import { hasFailed, observedState } from '#proto/model/task-state';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
-import { awaitsSuccessor, isCarefulDrain } from '#proto/model/volumes/drain';
 import type { Draft } from '../draft.ts';
 import { drainDeadlineMs, drainPollMs, drainRetryMs, reportWaitMs } from '../limits.ts';
 import { firstDesiredState } from '../restart/delay.ts';

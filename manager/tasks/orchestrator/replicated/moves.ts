@@ -3,14 +3,15 @@
  * only after the new one has run for the monitoring time. Otherwise the new one is removed, so that it
  * counts neither as a restart nor as an attempt of an update.
  */
+
+import { isUpdateOpen } from '#manager/model/open-update';
+import { observedState } from '#model/base/task-state';
+import { timestampOfMs } from '#model/base/time';
+import { isUnready } from '#model/probes/ready';
+import { isRebalancing } from '#model/scaling/rebalance';
+import { desiredReplicas } from '#model/scaling/replicas';
+import { updateConfigOf } from '#model/updates/defaults';
 import { type Task, type TaskMove, TaskState } from '#proto/gen/swarm';
-import { isUnready } from '#proto/model/ready';
-import { updateConfigOf } from '#proto/model/revision/update-defaults';
-import { isUpdateOpen } from '#proto/model/scaling/open-update';
-import { isRebalancing } from '#proto/model/scaling/rebalance';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
-import { observedState } from '#proto/model/task-state';
-import { timestampOfMs } from '#proto/model/time';
 import type { Draft } from '../draft.ts';
 import { updateProgressDeadlineMs } from '../limits.ts';
 import { firstDesiredState } from '../restart/delay.ts';

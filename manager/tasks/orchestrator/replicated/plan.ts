@@ -3,8 +3,8 @@
  * that has the current spec. The plan depends only on the stored objects and the time.
  */
 
-import { isSideBySide } from '#proto/model/release/release';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
+import { isSideBySide } from '#model/release/release';
+import { desiredReplicas } from '#model/scaling/replicas';
 import { runEarlierRevision } from '../depends-on/earlier.ts';
 import { checkDependencies } from '../depends-on/hold.ts';
 import { Draft } from '../draft.ts';

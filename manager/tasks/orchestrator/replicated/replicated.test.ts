@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setShutDown } from '#manager/nodes/dispatcher/node-writes';
+import { observedState } from '#model/base/task-state';
 import { Duration } from '#proto/gen/google';
 import {
   NodeSpecAvailability,
@@ -9,7 +10,6 @@ import {
   RestartPolicyRestartCondition,
   TaskState,
 } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
 import { machineStopSlackMs } from '../limits.ts';
 import { activeTasks, groupSlots } from '../slot.ts';
 import { type ServiceChange, TestCluster } from '../testing/test-cluster.ts';

@@ -1,8 +1,9 @@
 /** The scaling part of a plan: chooses the slots to keep, and the numbers of new ones. */
+
+import { isUpdateOpen } from '#manager/model/open-update';
+import { primaryIdOf } from '#model/probes/primary';
+import { runsReady } from '#model/probes/ready';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { primaryIdOf } from '#proto/model/primary';
-import { runsReady } from '#proto/model/ready';
-import { isUpdateOpen } from '#proto/model/scaling/open-update';
 import type { Draft } from '../draft.ts';
 import { isFilled } from '../filled.ts';
 import { stopAwaitingSuccessor } from '../holds/planned-stops.ts';

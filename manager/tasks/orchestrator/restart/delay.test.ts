@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { durationOfMs, timestampOfMs } from '#model/base/time';
 import {
   ContainerSpec,
   Node,
@@ -11,7 +12,6 @@ import {
   Service,
   TaskState,
 } from '#proto/gen/swarm';
-import { durationOfMs, timestampOfMs } from '#proto/model/time';
 import { machineStopSlackMs } from '../limits.ts';
 import { makeSlot, type TaskFacts } from '../testing/tasks.ts';
 import { delayEndMs, stopDeadlineMs, stoppingTasks } from './delay.ts';

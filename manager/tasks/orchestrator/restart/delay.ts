@@ -2,9 +2,10 @@
  * Decides when a task that is held at READY may start: after the restart delay, and once its
  * predecessors have stopped. Both follow from the slot's tasks, so a new leader decides alike.
  */
+
+import { observedState } from '#model/base/task-state';
+import { restartPolicyOf, stopGraceMs } from '#model/service/defaults';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { restartPolicyOf, stopGraceMs } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
 import { stopWaitMs } from '../limits.ts';
 import type { PlanInput } from '../plan.ts';
 import { compareAge, enteredAtMs, type Slot } from '../slot.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { durationOfMs } from '#model/base/time';
 import { RestartPolicy, RestartPolicyRestartCondition, TaskState } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { makeSlot, type TaskFacts } from '../testing/tasks.ts';
 import { shouldRestart } from './policy.ts';
 

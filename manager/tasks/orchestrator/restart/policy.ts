@@ -2,9 +2,10 @@
  * The restart policy: decides whether an ended task is replaced. The decision depends only on the
  * stored tasks, so a new leader reaches the same one.
  */
+
+import { observedState } from '#model/base/task-state';
+import { restartPolicyOf } from '#model/service/defaults';
 import { RestartPolicyRestartCondition, type Task, TaskState } from '#proto/gen/swarm';
-import { restartPolicyOf } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
 import type { Slot } from '../slot.ts';
 import { createdAtMs, endedByItself, hasEnded, reportedAtMs, specVersionOf } from '../task.ts';
 

@@ -3,6 +3,7 @@ import { describe, test } from 'node:test';
 import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { setShutDown } from '#manager/nodes/dispatcher/node-writes';
+import { observedState } from '#model/base/task-state';
 import {
   ContainerSpec,
   ContainerStatus,
@@ -21,7 +22,6 @@ import {
   UpdateConfigUpdateOrder,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
 import { isActive } from '../task.ts';
 import { type ServiceChange, TestCluster } from '../testing/test-cluster.ts';
 import { settleLostTasks } from './returned-node.ts';

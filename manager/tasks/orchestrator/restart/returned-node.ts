@@ -5,19 +5,19 @@
  * has been told to stop a task never resumes it.
  */
 
+import { isServing } from '#manager/model/release-transitions';
+import { tasksThatFit } from '#manager/model/task-batch';
 import { type ReadTx, slotKey, type WriteTx } from '#manager/state/store/types';
+import { observedState } from '#model/base/task-state';
+import { isLost } from '#model/node/basics';
+import { isCanary, isDiscarded, isSideBySide } from '#model/release/release';
+import { isJob, isOfIteration } from '#model/service/iteration';
+import { makesSameContainer } from '#model/updates/container-identity';
+import { BlockedVolumes } from '#model/volumes/blocked';
+import { isOnNode } from '#model/volumes/drain';
+import { hasLocalData } from '#model/volumes/folders';
+import { mountedNames } from '#model/volumes/users';
 import { type Node, type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
-import { isLost } from '#proto/model/node/basics';
-import { isCanary, isDiscarded, isSideBySide } from '#proto/model/release/release';
-import { isServing } from '#proto/model/release/transitions';
-import { makesSameContainer } from '#proto/model/revision/container-identity';
-import { isJob, isOfIteration } from '#proto/model/revision/iteration';
-import { tasksThatFit } from '#proto/model/task-batch';
-import { observedState } from '#proto/model/task-state';
-import { isOnNode } from '#proto/model/volumes/drain';
-import { hasLocalData } from '#proto/model/volumes/folders';
-import { BlockedVolumes } from '#proto/model/volumes/holds';
-import { mountedNames } from '#proto/model/volumes/users';
 import { compareAge } from '../slot.ts';
 import { hasEnded, isActive, isDrivenOut, runState } from '../task.ts';
 import { isPaused, isUnderWay } from '../update/status.ts';

@@ -1,7 +1,8 @@
 /** Keeps a prepared task from the files of a predecessor that does not stop. */
+
+import type { Reason } from '#model/reasons/sentences';
+import { storageOf } from '#model/volumes/users';
 import { MountType, type Task } from '#proto/gen/swarm';
-import type { Reason } from '#proto/model/reasons/sentences';
-import { storageOf } from '#proto/model/volumes/users';
 import type { PlanInput } from '../plan.ts';
 import type { Slot } from '../slot.ts';
 import { stopDeadlineMs, stoppingTasks } from './delay.ts';

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
+import { observedState } from '#model/base/task-state';
+import { statusFor } from '#model/reasons/task';
 import {
   RestartPolicy,
   RestartPolicyRestartCondition,
   TaskState,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { statusFor } from '#proto/model/reasons/task';
-import { observedState } from '#proto/model/task-state';
 import { TestCluster } from '../testing/test-cluster.ts';
 
 async function clusterOf(t: TestContext, ...nodes: string[]): Promise<TestCluster> {

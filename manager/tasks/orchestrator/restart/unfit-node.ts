@@ -1,4 +1,9 @@
 /** What a node that takes no new tasks, for example because its disk is full, means for a plan. */
+
+import { observedState } from '#model/base/task-state';
+import { refusalOf } from '#model/node/conditions';
+import { waitsForNode } from '#model/reasons/task';
+import { hasLocalData } from '#model/volumes/folders';
 import {
   type Node,
   NodeSpecAvailability,
@@ -6,10 +11,6 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { refusalOf } from '#proto/model/node/conditions';
-import { waitsForNode } from '#proto/model/reasons/task';
-import { observedState } from '#proto/model/task-state';
-import { hasLocalData } from '#proto/model/volumes/folders';
 import type { Draft } from '../draft.ts';
 import { placementCheck } from '../placement.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';

@@ -6,14 +6,14 @@
 
 import { assert, must } from '#lib/assert';
 import type { Change, Commit, ReadTx } from '#manager/state/store/types';
+import { observedState } from '#model/base/task-state';
+import { isCanary, isDiscarded, isSideBySide } from '#model/release/release';
+import { desiredReplicas } from '#model/scaling/replicas';
+import { isBetweenRuns } from '#model/schedule/status';
+import { serviceModeOf } from '#model/service/defaults';
+import { isJob, isOfIteration } from '#model/service/iteration';
+import { rollbackConfigOf, updateConfigOf } from '#model/updates/defaults';
 import { type Service, type Task, TaskState, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
-import { isCanary, isDiscarded, isSideBySide } from '#proto/model/release/release';
-import { isJob, isOfIteration } from '#proto/model/revision/iteration';
-import { rollbackConfigOf, updateConfigOf } from '#proto/model/revision/update-defaults';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
-import { isBetweenRuns } from '#proto/model/schedule/status';
-import { serviceModeOf } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
 import { stopWaitMs } from '../limits.ts';
 import { activeTasks, groupSlots, isPreparing, type Slot } from '../slot.ts';
 import { createdAtMs, isActive, mayStillRun } from '../task.ts';

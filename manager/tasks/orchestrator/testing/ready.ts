@@ -1,6 +1,7 @@
 /** A service `db` with a ready check. The behaviour `unready` makes a task fail it. */
+
+import { runsReady } from '#model/probes/ready';
 import { Annotations, ContainerSpec, type Task } from '#proto/gen/swarm';
-import { runsReady } from '#proto/model/ready';
 import type { TestCluster } from './test-cluster.ts';
 
 export const readyTimeoutMs = 20_000;

@@ -1,6 +1,7 @@
 /** Helpers that create tasks and slots for table tests. */
+
+import { timestampOfMs } from '#model/base/time';
 import { Meta, Task, TaskSpec, TaskState, TaskStatus } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
 import type { Slot } from '../slot.ts';
 
 export interface TaskFacts {

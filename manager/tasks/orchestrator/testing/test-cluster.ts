@@ -10,6 +10,11 @@ import { type Random, seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import type { Commit, Store, WriteTx } from '#manager/state/store/types';
+import { observedState } from '#model/base/task-state';
+import { timestampOfMs } from '#model/base/time';
+import { occupies } from '#model/node/occupancy';
+import { hasReadyCheck } from '#model/probes/ready';
+import { newJobStatus, updatedJobStatus } from '#model/schedule/status';
 import {
   Annotations,
   ContainerSpec,
@@ -30,11 +35,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { occupies } from '#proto/model/node/occupancy';
-import { hasReadyCheck } from '#proto/model/ready';
-import { newJobStatus, updatedJobStatus } from '#proto/model/schedule/status';
-import { observedState } from '#proto/model/task-state';
-import { timestampOfMs } from '#proto/model/time';
 import { Orchestrator } from '../orchestrator.ts';
 import { placementCheck } from '../placement.ts';
 import { type RunningTasks, settleLostTasks } from '../restart/returned-node.ts';

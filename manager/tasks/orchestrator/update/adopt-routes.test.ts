@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ownLevel } from '#model/levels/table';
 import {
   Annotations,
   NodeDescription,
@@ -8,7 +9,6 @@ import {
   UpdateConfigUpdateOrder,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
 import { type ServiceChange, TestCluster } from '../testing/test-cluster.ts';
 
 const update = UpdateConfig.create({ order: UpdateConfigUpdateOrder.START_FIRST });

@@ -1,7 +1,8 @@
 /** Gives the tasks that continue the routes of their service, so a change of routes restarts none. */
+
+import { deepEqual } from '#model/base/equal';
+import { portFor, routePortsOf, routesOf } from '#model/edge/routes';
 import type { ServiceSpec, Task } from '#proto/gen/swarm';
-import { portFor, routePortsOf, routesOf } from '#proto/model/edge/routes';
-import { deepEqual } from '#proto/model/equal';
 import type { Draft } from '../draft.ts';
 import { activeTasks } from '../slot.ts';
 import { hasEnded } from '../task.ts';

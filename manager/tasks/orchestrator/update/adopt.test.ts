@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
 import { must } from '#lib/assert';
+import { ownLevel } from '#model/levels/table';
 import { Duration } from '#proto/gen/google';
 import {
   Cluster,
@@ -25,7 +26,6 @@ import {
   UpdateConfig,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
 import { compareAge } from '../slot.ts';
 import { type ServiceChange, TestCluster } from '../testing/test-cluster.ts';
 

@@ -3,9 +3,10 @@
  * the spec and its container continues. All other tasks take over the stop grace period, which
  * always applies at once.
  */
+
+import { deepEqual } from '#model/base/equal';
+import { observedState } from '#model/base/task-state';
 import { Endpoint, type Node, type Service, type Task, TaskState } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { observedState } from '#proto/model/task-state';
 import type { Draft } from '../draft.ts';
 import { placementCheck } from '../placement.ts';
 import { activeTasks, compareAge } from '../slot.ts';

@@ -1,4 +1,12 @@
 /** The configuration of a service's current update or rollback. */
+
+import { openRelease, releasePolicyOf } from '#model/release/release';
+import {
+  type EffectiveUpdateConfig,
+  rollbackConfigOf,
+  updateConfigOf,
+} from '#model/updates/defaults';
+import { namedOrderOf } from '#model/updates/order';
 import {
   ReleaseStatusState,
   type Service,
@@ -6,14 +14,7 @@ import {
   UpdateConfigUpdateOrder,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { namedOrderOf } from '#proto/model/edge/update-order';
-import { obstacleOf } from '#proto/model/release/obstacles';
-import { openRelease, releasePolicyOf } from '#proto/model/release/release';
-import {
-  type EffectiveUpdateConfig,
-  rollbackConfigOf,
-  updateConfigOf,
-} from '#proto/model/revision/update-defaults';
+import { obstacleOf } from '../release/obstacles.ts';
 
 export function isRollback(service: Service): boolean {
   return service.updateStatus?.state === UpdateStatusUpdateState.ROLLBACK_STARTED;

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { durationOfMs } from '#model/base/time';
 import {
   RestartPolicy,
   RestartPolicyRestartCondition,
@@ -8,7 +9,6 @@ import {
   UpdateConfigFailureAction,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { TestCluster } from '../testing/test-cluster.ts';
 
 const { CONTINUE, ROLLBACK } = UpdateConfigFailureAction;

@@ -1,8 +1,9 @@
 /** Decides whether a task has to be replaced to match its service's current spec. */
+
+import { hasRoutes } from '#model/edge/routes';
+import { runsShoald } from '#model/levels/nodes';
+import { hasSameHostPorts } from '#model/updates/container-identity';
 import { PortConfigPublishMode, type Task } from '#proto/gen/swarm';
-import { hasRoutes } from '#proto/model/edge/routes';
-import { runsShoald } from '#proto/model/levels/nodes';
-import { hasSameHostPorts } from '#proto/model/revision/container-identity';
 import type { Draft } from '../draft.ts';
 import { specVersionOf } from '../task.ts';
 

@@ -5,10 +5,10 @@
 
 import { durationText } from '#lib/text/units';
 import { nsPerMs } from '#lib/time-units';
+import { observedState } from '#model/base/task-state';
+import { isUnready, readyTimeoutMsOf, runsReady } from '#model/probes/ready';
+import type { EffectiveUpdateConfig } from '#model/updates/defaults';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { isUnready, readyTimeoutMsOf, runsReady } from '#proto/model/ready';
-import type { EffectiveUpdateConfig } from '#proto/model/revision/update-defaults';
-import { observedState } from '#proto/model/task-state';
 import type { Draft } from '../draft.ts';
 import { mayComplete } from '../restart/policy.ts';
 import { representatives, type Slot } from '../slot.ts';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
+import { statusFor } from '#model/reasons/task';
 import {
   Annotations,
   TaskState,
@@ -9,7 +10,6 @@ import {
   UpdateConfigFailureAction,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
-import { statusFor } from '#proto/model/reasons/task';
 import { updateProgressDeadlineMs } from '../limits.ts';
 import { isActive } from '../task.ts';
 import { TestCluster } from '../testing/test-cluster.ts';

@@ -1,7 +1,7 @@
 /** Gives up a start-first order that Shoal has chosen, in the slots where it would wait for ever. */
 
+import { isBlockedByOldTask } from '#model/reasons/task';
 import { TaskState } from '#proto/gen/swarm';
-import { isBlockedByOldTask } from '#proto/model/reasons/task';
 import type { Draft } from '../draft.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';
 import { mayStopFirst } from './config.ts';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
+import { durationOfMs, msOfDuration, timestampOfMs } from '#model/base/time';
 import {
   NodeStatusState,
   TaskState,
@@ -10,7 +11,6 @@ import {
   UpdateConfigUpdateOrder,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { durationOfMs, msOfDuration, timestampOfMs } from '#proto/model/time';
 import { reportWaitMs, updateProgressDeadlineMs } from '../limits.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
 

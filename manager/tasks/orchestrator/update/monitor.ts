@@ -3,8 +3,9 @@
  * proves nothing, because reports may be late. So the node of each new task must also have reported
  * that the task ran for the whole period.
  */
+
+import { msOfDuration } from '#model/base/time';
 import { NodeStatusState, type Task } from '#proto/gen/swarm';
-import { msOfDuration } from '#proto/model/time';
 import type { Draft } from '../draft.ts';
 import { lateReportMs, reportWaitMs, updateProgressDeadlineMs } from '../limits.ts';
 import type { SlotKey } from '../slot.ts';

@@ -4,6 +4,16 @@
  */
 import { listRevisions } from '#manager/state/history/revisions';
 import type { ReadTx } from '#manager/state/store/types';
+import { hasFailed, isWanted, observedState } from '#model/base/task-state';
+import { msOfTimestamp } from '#model/base/time';
+import { runsReady } from '#model/probes/ready';
+import { openRelease } from '#model/release/release';
+import { desiredReplicas } from '#model/scaling/replicas';
+import { isJob } from '#model/service/iteration';
+import { makesSameContainer } from '#model/updates/container-identity';
+import { updateConfigOf } from '#model/updates/defaults';
+import { withOutcomes } from '#model/updates/outcome';
+import { matchesSpec } from '#model/updates/revision';
 import {
   ServiceRevisionOutcome as Outcome,
   type Service,
@@ -12,16 +22,6 @@ import {
   TaskState,
   UpdateConfigFailureAction,
 } from '#proto/gen/swarm';
-import { runsReady } from '#proto/model/ready';
-import { openRelease } from '#proto/model/release/release';
-import { makesSameContainer } from '#proto/model/revision/container-identity';
-import { isJob } from '#proto/model/revision/iteration';
-import { withOutcomes } from '#proto/model/revision/outcome';
-import { matchesSpec } from '#proto/model/revision/revision';
-import { updateConfigOf } from '#proto/model/revision/update-defaults';
-import { desiredReplicas } from '#proto/model/scaling/replicas';
-import { hasFailed, isWanted, observedState } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
 import { mayComplete } from '../restart/policy.ts';
 import { measuredMs } from './run-times.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { durationOfMs } from '#model/base/time';
 import { Annotations, type Task, UpdateConfig, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { elect, startMembers, withCheck } from '../testing/primary.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
 

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { durationOfMs, msOfDuration } from '#model/base/time';
+import { ownLevel } from '#model/levels/table';
 import {
   Annotations,
   ContainerSpec,
@@ -8,8 +10,6 @@ import {
   UpdateConfig,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { durationOfMs, msOfDuration } from '#proto/model/time';
 import { type ServiceChange, TestCluster } from '../testing/test-cluster.ts';
 
 const { START_FIRST, STOP_FIRST } = UpdateConfigUpdateOrder;

@@ -3,12 +3,13 @@
  * check, a task with or behind routes is ready once it listens, and many servers listen before they
  * load their application. During the probation, the old tasks keep running and get all requests.
  */
+
+import { isRunning } from '#model/base/task-state';
+import { hasRoutes } from '#model/edge/routes';
+import { frontsOf } from '#model/edge/upstreams';
+import { hasHealthCheck } from '#model/probes/http-check';
+import { openRelease } from '#model/release/release';
 import type { Task } from '#proto/gen/swarm';
-import { hasRoutes } from '#proto/model/edge/routes';
-import { frontsOf } from '#proto/model/edge/upstreams';
-import { hasHealthCheck } from '#proto/model/http-check';
-import { openRelease } from '#proto/model/release/release';
-import { isRunning } from '#proto/model/task-state';
 import type { Draft } from '../draft.ts';
 import { isActive } from '../task.ts';
 import { isRollback, updateConfig } from './config.ts';

@@ -3,12 +3,13 @@
  * revision are the update's attempts. So a new leader continues where the previous one stopped. A
  * slot counts towards the parallelism until its attempt is ready or has failed.
  */
+
+import { observedState } from '#model/base/task-state';
+import { msOfTimestamp } from '#model/base/time';
+import { isUnready, readyTimeoutMsOf, runsReady } from '#model/probes/ready';
+import { stopGraceMs } from '#model/service/defaults';
+import type { EffectiveUpdateConfig } from '#model/updates/defaults';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { isUnready, readyTimeoutMsOf, runsReady } from '#proto/model/ready';
-import type { EffectiveUpdateConfig } from '#proto/model/revision/update-defaults';
-import { stopGraceMs } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
 import type { Draft } from '../draft.ts';
 import { reportWaitMs, stopWaitMs, updateProgressDeadlineMs } from '../limits.ts';
 import { enteredAtMs, isSuccessor, representatives, type Slot } from '../slot.ts';

@@ -1,6 +1,7 @@
 /** The part of a plan that replaces tasks because of a change, of this service or of another one. */
+
+import { isRunning } from '#model/base/task-state';
 import { TaskState } from '#proto/gen/swarm';
-import { isRunning } from '#proto/model/task-state';
 import { prepareNextRun, replacePreparedTasks } from '../depends-on/hold.ts';
 import { restartAfterUpdates } from '../depends-on/restart.ts';
 import type { Draft } from '../draft.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { Timeline } from '#manager/model/timeline';
 import type { Commit } from '#manager/state/store/types';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { Timeline } from '#proto/model/clocks/timeline';
 import { makeTask } from '../testing/tasks.ts';
 import { RunTimes } from './run-times.ts';
 

@@ -5,12 +5,12 @@
  * only while it is ready.
  */
 
+import type { Timeline } from '#manager/model/timeline';
 import type { Commit, ReadTx } from '#manager/state/store/types';
+import { observedState } from '#model/base/task-state';
+import { msOfDuration, msOfTimestamp } from '#model/base/time';
+import { hasReadyCheck, isUnready, runsReady } from '#model/probes/ready';
 import { type Task, TaskState, type TaskStatus } from '#proto/gen/swarm';
-import type { Timeline } from '#proto/model/clocks/timeline';
-import { hasReadyCheck, isUnready, runsReady } from '#proto/model/ready';
-import { observedState } from '#proto/model/task-state';
-import { msOfDuration, msOfTimestamp } from '#proto/model/time';
 import { hasEnded, reportedAtMs } from '../task.ts';
 
 export class RunTimes {

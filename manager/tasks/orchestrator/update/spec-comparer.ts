@@ -2,10 +2,11 @@
  * Compares a task's spec with that of its service. Specs are immutable and the tasks of one
  * revision share theirs, so the result for each pair is cached.
  */
+
+import { deepEqual } from '#model/base/equal';
+import { stopGraceMs } from '#model/service/defaults';
+import { hasSameReservations, makesSameContainer } from '#model/updates/container-identity';
 import { type Driver, Placement, TaskSpec } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { hasSameReservations, makesSameContainer } from '#proto/model/revision/container-identity';
-import { stopGraceMs } from '#proto/model/spec-defaults';
 
 export interface SpecDifference {
   /** Needs another container. */

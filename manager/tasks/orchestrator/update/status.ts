@@ -3,6 +3,13 @@
  * with a reason added at the end.
  */
 
+import { abortedRelease, completedRelease } from '#manager/model/release-transitions';
+import { timestampOfMs } from '#model/base/time';
+import { withProtectionsOf } from '#model/edge/named-routes';
+import { type Reason, sentenceOf, updateMessageOf } from '#model/reasons/sentences';
+import { updateReasonOf } from '#model/reasons/task';
+import { openRelease } from '#model/release/release';
+import { withAutoscaling } from '#model/scaling/replicas';
 import type { Timestamp } from '#proto/gen/google';
 import {
   type Service,
@@ -11,13 +18,6 @@ import {
   UpdateStatus,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { withProtectionsOf } from '#proto/model/edge/named-routes';
-import { type Reason, sentenceOf, updateMessageOf } from '#proto/model/reasons/sentences';
-import { updateReasonOf } from '#proto/model/reasons/task';
-import { openRelease } from '#proto/model/release/release';
-import { abortedRelease, completedRelease } from '#proto/model/release/transitions';
-import { withAutoscaling } from '#proto/model/scaling/replicas';
-import { timestampOfMs } from '#proto/model/time';
 import type { ServicePatch } from '../plan.ts';
 import { isRollback } from './config.ts';
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
+import { observedState } from '#model/base/task-state';
 import {
   Annotations,
   Network,
@@ -14,7 +15,6 @@ import {
   UpdateConfigFailureAction,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
 import { stopWaitMs } from '../limits.ts';
 import { isActive } from '../task.ts';
 import { type ServiceChange, TestCluster } from '../testing/test-cluster.ts';

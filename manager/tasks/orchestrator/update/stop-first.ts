@@ -2,11 +2,12 @@
  * A stop-first update prepares the new task while the old one runs, and stops the old one only when
  * the new one has its image and its container. So a new task that cannot be prepared harms nothing.
  */
+
+import { isRunning, observedState } from '#model/base/task-state';
+import { timestampOfMs } from '#model/base/time';
+import { refusalOf } from '#model/node/conditions';
+import { hasLocalData } from '#model/volumes/folders';
 import { NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
-import { refusalOf } from '#proto/model/node/conditions';
-import { isRunning, observedState } from '#proto/model/task-state';
-import { timestampOfMs } from '#proto/model/time';
-import { hasLocalData } from '#proto/model/volumes/folders';
 import type { Draft } from '../draft.ts';
 import { drainPollMs } from '../limits.ts';
 import { delayEndMs } from '../restart/delay.ts';

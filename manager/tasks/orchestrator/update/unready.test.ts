@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { isUnready, runsReady } from '#model/probes/ready';
 import {
   Annotations,
   type Task,
@@ -8,7 +9,6 @@ import {
   UpdateConfigUpdateOrder,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { isUnready, runsReady } from '#proto/model/ready';
 import { isActive } from '../task.ts';
 import { elect } from '../testing/primary.ts';
 import { readyMembers, readyTimeoutMs, startReadyMembers } from '../testing/ready.ts';

@@ -1,9 +1,10 @@
 /** Keeps planned work from stopping a ready replica while others are not ready. */
+
+import { isDown } from '#model/node/basics';
+import { primaryIdOf } from '#model/probes/primary';
+import { hasReadyCheck, runsReady } from '#model/probes/ready';
+import { isBlockedByOldTask } from '#model/reasons/task';
 import { type Task, UpdateConfigFailureAction } from '#proto/gen/swarm';
-import { isDown } from '#proto/model/node/basics';
-import { primaryIdOf } from '#proto/model/primary';
-import { hasReadyCheck, runsReady } from '#proto/model/ready';
-import { isBlockedByOldTask } from '#proto/model/reasons/task';
 import type { Draft } from '../draft.ts';
 import { activeTasks, isPreparing, type Slot } from '../slot.ts';
 import { updateConfig } from './config.ts';

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { durationOfMs } from '#model/base/time';
 import { Duration } from '#proto/gen/google';
 import {
   ContainerSpec,
@@ -16,7 +17,6 @@ import {
   UpdateConfigUpdateOrder,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { updateProgressDeadlineMs } from '../limits.ts';
 import { TestCluster } from '../testing/test-cluster.ts';
 

@@ -3,9 +3,9 @@
  * pauses or rolls back if too many new tasks fail. All state is in the stored objects.
  */
 import { assert } from '#lib/assert';
+import { isJob } from '#model/service/iteration';
+import type { EffectiveUpdateConfig } from '#model/updates/defaults';
 import { TaskState, UpdateConfigFailureAction, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
-import { isJob } from '#proto/model/revision/iteration';
-import type { EffectiveUpdateConfig } from '#proto/model/revision/update-defaults';
 import { awaitedByUpdate } from '../depends-on/wait.ts';
 import type { Draft } from '../draft.ts';
 import { awaitedTask } from '../holds/awaited-task.ts';

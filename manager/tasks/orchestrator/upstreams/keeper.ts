@@ -1,10 +1,10 @@
 /** Keeps `Service.upstream` up to date, for the orchestrators and the holds. */
 import type { Planner } from '#manager/state/loop/leader-loop';
 import type { Change, Commit, ReadTx, Store, WriteTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { hasRoutes, isMarkedDatabase } from '#model/edge/routes';
+import { dependenciesOf } from '#model/service/depends-on';
 import type { Service, Task } from '#proto/gen/swarm';
-import { dependenciesOf } from '#proto/model/depends-on';
-import { hasRoutes, isMarkedDatabase } from '#proto/model/edge/routes';
-import { deepEqual } from '#proto/model/equal';
 import { callersOf, memberOf, type Place, placesOf, statusOf, tasksToMark } from './plan.ts';
 
 const nameOf = ({ spec }: Service): string => spec?.annotations?.name.toLowerCase() ?? '';

@@ -1,10 +1,10 @@
 /** Derives `Service.upstream` from the dependencies of routed services, and from what tasks report. Pure. */
 import type { ReadTx } from '#manager/state/store/types';
+import { isRunning } from '#model/base/task-state';
+import { isMarkedDatabase, isRoutedService } from '#model/edge/routes';
+import { findUpstreams, type Member } from '#model/edge/upstreams';
+import { isJob } from '#model/service/iteration';
 import { type Service, type Task, TaskUpstream, UpstreamStatus } from '#proto/gen/swarm';
-import { isMarkedDatabase, isRoutedService } from '#proto/model/edge/routes';
-import { findUpstreams, type Member } from '#proto/model/edge/upstreams';
-import { isJob } from '#proto/model/revision/iteration';
-import { isRunning } from '#proto/model/task-state';
 import { compareAge } from '../slot.ts';
 import { hasEnded, isActive } from '../task.ts';
 

@@ -3,6 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { must } from '#lib/assert';
+import { stackLabel } from '#model/access/roles';
+import { isRunning, observedState } from '#model/base/task-state';
+import { ownLevel } from '#model/levels/table';
 import {
   Annotations,
   ContainerSpec,
@@ -17,9 +20,6 @@ import {
   UpdateConfig,
   UpdateConfigFailureAction,
 } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
-import { ownLevel } from '#proto/model/levels/table';
-import { isRunning, observedState } from '#proto/model/task-state';
 import { runs } from '#test/support/runs';
 import { holdOf } from '../holds/holds.ts';
 import { TestCluster } from '../testing/test-cluster.ts';

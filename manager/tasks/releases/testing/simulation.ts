@@ -2,15 +2,15 @@
 
 import { must } from '#lib/assert';
 import { type Random, seededRandom } from '#lib/random';
+import type { TrafficTotal } from '#manager/model/traffic';
+import { noCounts } from '#model/edge/traffic-counts';
+import { type ReleasePolicy, releasePolicyOf } from '#model/release/release';
 import {
   Annotations,
   type ReleaseVerdict,
   ReleaseVerdictResult,
   ServiceSpec,
 } from '#proto/gen/swarm';
-import type { TrafficTotal } from '#proto/model/edge/traffic';
-import { noCounts } from '#proto/model/edge/traffic-counts';
-import { type ReleasePolicy, releasePolicyOf } from '#proto/model/release/release';
 import { verdictOf } from '../compare.ts';
 import { lookPeriodMs } from '../judge.ts';
 import { counted, newTally } from '../tally.ts';

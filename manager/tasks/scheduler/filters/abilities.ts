@@ -3,20 +3,20 @@
  * would refuse the task, or run it without what was asked for.
  */
 
+import { isRouted } from '#model/edge/routes';
+import { carriesFiles } from '#model/files/carried';
+import { needsHostAccess } from '#model/host-access/policy';
+import { coveredImagesOf } from '#model/images/signatures';
+import { isDockerEngine, runsShoald } from '#model/levels/nodes';
+import { isEncrypted, isLan, isMesh, isNodeLocal, macvlanPlugin } from '#model/network/network';
+import { encryptionPlugin } from '#model/network/wireguard';
+import { hasSwapSettings, isTooOldForSwap } from '#model/node/swap';
+import { httpCheckOf } from '#model/probes/http-check';
+import { hasPrimaryCheck } from '#model/probes/primary';
+import { hasReadyCheck } from '#model/probes/ready';
+import { hasSecretEnv } from '#model/secrets/env';
+import { isOneOff, isUnattended } from '#model/service/one-off';
 import { MountType, type Node, type PluginDescription, type Task } from '#proto/gen/swarm';
-import { isRouted } from '#proto/model/edge/routes';
-import { carriesFiles } from '#proto/model/files/carried';
-import { needsHostAccess } from '#proto/model/host-access/policy';
-import { httpCheckOf } from '#proto/model/http-check';
-import { coveredImagesOf } from '#proto/model/images/signatures';
-import { isDockerEngine, runsShoald } from '#proto/model/levels/nodes';
-import { isEncrypted, isLan, isMesh, isNodeLocal, macvlanPlugin } from '#proto/model/network';
-import { hasSwapSettings, isTooOldForSwap } from '#proto/model/node/swap';
-import { isOneOff, isUnattended } from '#proto/model/one-off';
-import { hasPrimaryCheck } from '#proto/model/primary';
-import { hasReadyCheck } from '#proto/model/ready';
-import { hasSecretEnv } from '#proto/model/secret-env';
-import { encryptionPlugin } from '#proto/model/wireguard';
 import { countNodes, type Filter } from './filter.ts';
 
 type Ability = (node: Node) => boolean;

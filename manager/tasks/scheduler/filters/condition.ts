@@ -1,5 +1,5 @@
 /** The node must have no condition that refuses new tasks, such as a full disk. */
-import { refusalOf } from '#proto/model/node/conditions';
+import { refusalOf } from '#model/node/conditions';
 import { countNodes, type Filter } from './filter.ts';
 
 export const conditionFilter: Filter = {

@@ -1,6 +1,7 @@
 /** The node must satisfy all placement constraints. */
+
+import { firstUnmet, parsedConstraint } from '#model/base/constraint';
 import type { Task } from '#proto/gen/swarm';
-import { firstUnmet, parsedConstraint } from '#proto/model/constraint';
 import { countNodes, type Filter } from './filter.ts';
 
 export function constraintFilter(task: Task): Filter | undefined {

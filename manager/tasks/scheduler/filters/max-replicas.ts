@@ -1,6 +1,7 @@
 /** Limits the active tasks of a service per node. */
+
+import { isActive } from '#model/node/occupancy';
 import type { Task } from '#proto/gen/swarm';
-import { isActive } from '#proto/model/node/occupancy';
 import type { Filter } from './filter.ts';
 
 export function maxReplicasFilter(task: Task): Filter | undefined {

@@ -1,6 +1,7 @@
 /** The image must support the node's platform, if the spec lists the image's platforms. */
+
+import { isWasm, normalizeArchitecture, platformMatches } from '#model/base/platform';
 import type { Task } from '#proto/gen/swarm';
-import { isWasm, normalizeArchitecture, platformMatches } from '#proto/model/platform';
 import { countNodes, type Filter } from './filter.ts';
 
 export function platformFilter(task: Task): Filter | undefined {

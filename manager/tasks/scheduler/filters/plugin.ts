@@ -2,9 +2,10 @@
  * The node must report the plugins that the task needs: network drivers, volume drivers other than
  * `local`, and the log driver. A node that reports no engine passes.
  */
+
+import { isFileLogDriver, noLogDriver } from '#model/logging/log-driver';
+import { isLan } from '#model/network/network';
 import { MountType, type Node, type Task } from '#proto/gen/swarm';
-import { isFileLogDriver, noLogDriver } from '#proto/model/logging/log-driver';
-import { isLan } from '#proto/model/network';
 import { countNodes, type Filter } from './filter.ts';
 
 interface DriverKind {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { sentenceOf } from '#model/reasons/sentences';
+import { chooseRuntime } from '#model/service/runtimes';
 import { ContainerSpec, NodeDescription, NodeRuntime, Placement, TaskSpec } from '#proto/gen/swarm';
-import { sentenceOf } from '#proto/model/reasons/sentences';
-import { chooseRuntime } from '#proto/model/runtimes';
 import { NodeInfo } from '../node-info.ts';
 import { Pipeline } from '../pipeline.ts';
 import { makeNode, makeTask } from '../testing/objects.ts';

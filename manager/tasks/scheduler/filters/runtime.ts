@@ -2,9 +2,10 @@
  * The node must have the runtime that the task names, and one for WebAssembly if the image has
  * nothing else for it. Docker Engines report none: they would ignore the label.
  */
+
+import { isWasm } from '#model/base/platform';
+import { chooseRuntime, needsWasm, runtimeOf } from '#model/service/runtimes';
 import type { Task } from '#proto/gen/swarm';
-import { isWasm } from '#proto/model/platform';
-import { chooseRuntime, needsWasm, runtimeOf } from '#proto/model/runtimes';
 import { countNodes, type Filter } from './filter.ts';
 
 export function runtimeFilter({ spec }: Task): Filter | undefined {

@@ -1,8 +1,9 @@
 /** The task's volumes on the node must be neither in an operation nor outdated. */
+
+import type { BlockedVolumes } from '#model/volumes/blocked';
+import { namedVolumeMounts } from '#model/volumes/mounts';
+import { mountedNames } from '#model/volumes/users';
 import type { Task } from '#proto/gen/swarm';
-import type { BlockedVolumes } from '#proto/model/volumes/holds';
-import { namedVolumeMounts } from '#proto/model/volumes/mounts';
-import { mountedNames } from '#proto/model/volumes/users';
 import type { NodeInfo } from '../node-info.ts';
 import { countNodes, type Filter } from './filter.ts';
 

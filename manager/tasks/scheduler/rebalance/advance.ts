@@ -1,13 +1,6 @@
 /** Decides the next step of one service's rebalancing: start, add moves, wait or finish. Pure. */
-import type { Timestamp } from '#proto/gen/google';
-import {
-  type RebalanceStatus,
-  RebalanceStatusState,
-  type Service,
-  type TaskMove,
-} from '#proto/gen/swarm';
-import { updateConfigOf } from '#proto/model/revision/update-defaults';
-import { isUpdateOpen } from '#proto/model/scaling/open-update';
+
+import { isUpdateOpen } from '#manager/model/open-update';
 import {
   finishedRebalance,
   isRebalancing,
@@ -15,7 +8,15 @@ import {
   rebalanceObjection,
   rebalancePolicyOf,
   startedRebalance,
-} from '#proto/model/scaling/rebalance';
+} from '#model/scaling/rebalance';
+import { updateConfigOf } from '#model/updates/defaults';
+import type { Timestamp } from '#proto/gen/google';
+import {
+  type RebalanceStatus,
+  RebalanceStatusState,
+  type Service,
+  type TaskMove,
+} from '#proto/gen/swarm';
 
 /** If new tasks fail on this many nodes, the service is at fault, not a node. */
 export const failedNodesMax = 3;

@@ -3,9 +3,10 @@
  * per node, then all tasks per node. A move makes one of these more even and none before it less so.
  * Hence no series of moves goes in a circle, not even one of several services.
  */
+
+import { observedState } from '#model/base/task-state';
+import { awaitedFoldersOf } from '#model/volumes/folders';
 import { type Service, type Task, TaskMove, TaskState } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
-import { awaitedFoldersOf } from '#proto/model/volumes/folders';
 import { assign } from '../decision.ts';
 import { readyFilter } from '../filters/ready.ts';
 import { failuresMax, type NodeInfo } from '../node-info.ts';

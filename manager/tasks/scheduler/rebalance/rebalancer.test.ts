@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { elect } from '#manager/tasks/orchestrator/testing/primary';
 import type { Behaviour, ServiceChange } from '#manager/tasks/orchestrator/testing/test-cluster';
+import { durationOfMs } from '#model/base/time';
+import { movesMax } from '#model/scaling/rebalance';
 import {
   Annotations,
   NodeStatusState,
@@ -10,8 +12,6 @@ import {
   UpdateConfig,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { movesMax } from '#proto/model/scaling/rebalance';
-import { durationOfMs } from '#proto/model/time';
 import { restMs } from './advance.ts';
 import { RebalanceCluster } from './testing/rebalance-cluster.ts';
 

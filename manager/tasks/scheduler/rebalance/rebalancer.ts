@@ -4,13 +4,13 @@
  * some service is being rebalanced or has the policy.
  */
 
+import { Timeline } from '#manager/model/timeline';
 import type { LeaderLoopDeps, Planner } from '#manager/state/loop/leader-loop';
 import type { Change, Commit, WriteTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { isRebalancing, rebalancePolicyOf } from '#model/scaling/rebalance';
 import type { Timestamp } from '#proto/gen/google';
 import { NodeStatusState, type Service, type TaskMove } from '#proto/gen/swarm';
-import { Timeline } from '#proto/model/clocks/timeline';
-import { deepEqual } from '#proto/model/equal';
-import { isRebalancing, rebalancePolicyOf } from '#proto/model/scaling/rebalance';
 import { Mirror } from '../mirror.ts';
 import { type Advance, advance } from './advance.ts';
 import { chooseMoves } from './choose.ts';

@@ -1,4 +1,8 @@
 /** Nodes and tasks for the tests of placement. */
+
+import { ownLevel } from '#model/levels/table';
+import { macvlanPlugin } from '#model/network/network';
+import { encryptionPlugin } from '#model/network/wireguard';
 import {
   Annotations,
   ContainerSpec,
@@ -31,9 +35,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { macvlanPlugin } from '#proto/model/network';
-import { encryptionPlugin } from '#proto/model/wireguard';
 import { NodeSet } from '../node-set.ts';
 
 export interface NodeInit {

@@ -6,6 +6,23 @@ import { nextTaskOf, type ServiceVolume, serviceVolumes } from '#manager/state/p
 import { isBoundTo } from '#manager/state/places/places';
 import { isSlot, tasksOf } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
+import { unmetConstraint } from '#model/base/constraint';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { msOfTimestamp } from '#model/base/time';
+import { allowedIn, neededBy, policyObjection } from '#model/host-access/policy';
+import { runsShoald } from '#model/levels/nodes';
+import { hostnameOf, isLost } from '#model/node/basics';
+import { refusalOf } from '#model/node/conditions';
+import { isActive, occupies } from '#model/node/occupancy';
+import { isOneOff } from '#model/service/one-off';
+import { settings } from '#model/settings/table';
+import { mayLeaveVolumes } from '#model/volumes/away';
+import { BlockedVolumes } from '#model/volumes/blocked';
+import { driverOptionsOf } from '#model/volumes/mounts';
+import { lastingSources, namesOn } from '#model/volumes/names';
+import { openOperations, volumeNamesOf, volumeOperations } from '#model/volumes/operations';
+import { reportedVolume } from '#model/volumes/report';
+import { volumeUsers } from '#model/volumes/users';
 import {
   type Node,
   NodeStatusState,
@@ -13,23 +30,6 @@ import {
   TaskState,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { unmetConstraint } from '#proto/model/constraint';
-import { allowedIn, neededBy, policyObjection } from '#proto/model/host-access/policy';
-import { runsShoald } from '#proto/model/levels/nodes';
-import { hostnameOf, isLost } from '#proto/model/node/basics';
-import { refusalOf } from '#proto/model/node/conditions';
-import { isActive, occupies } from '#proto/model/node/occupancy';
-import { isOneOff } from '#proto/model/one-off';
-import { settings } from '#proto/model/settings/table';
-import { isTerminal, observedState } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
-import { mayLeaveVolumes } from '#proto/model/volumes/away';
-import { BlockedVolumes } from '#proto/model/volumes/holds';
-import { driverOptionsOf } from '#proto/model/volumes/mounts';
-import { lastingSources, namesOn } from '#proto/model/volumes/names';
-import { openOperations, volumeNamesOf, volumeOperations } from '#proto/model/volumes/operations';
-import { reportedVolume } from '#proto/model/volumes/report';
-import { volumeUsers } from '#proto/model/volumes/users';
 import { readyFilter } from '../filters/ready.ts';
 import { NodeInfo } from '../node-info.ts';
 import { Pipeline } from '../pipeline.ts';

@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { must } from '#lib/assert';
 import { abandonVolume, leaveNode, useFolder } from '#manager/data/volumes/places';
 import { replicaFolders } from '#manager/state/places/folders';
+import { isBlockedByOldTask } from '#model/reasons/task';
+import { takeoverGroups } from '#model/takeover/records';
+import { asDrained, leftFiles } from '#model/volumes/left-files';
 import {
   type Node,
   NodeSpecAvailability,
@@ -11,9 +14,6 @@ import {
   UpdateConfig,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
-import { isBlockedByOldTask } from '#proto/model/reasons/task';
-import { takeoverGroups } from '#proto/model/takeover';
-import { asDrained, leftFiles } from '#proto/model/volumes/left-files';
 import { chooseDestination } from './destination.ts';
 import { type DataCluster, nodeMemoryBytes } from './testing/data-cluster.ts';
 import { outcome, story } from './testing/stories.ts';

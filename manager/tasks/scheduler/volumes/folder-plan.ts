@@ -3,8 +3,8 @@
  * for that node as it does for a volume. Otherwise it goes elsewhere when the node cannot run it.
  */
 import { homeOf, type NodeLookup, volumesOf } from '#manager/state/places/places';
+import { isActive } from '#model/node/occupancy';
 import { NodeStatusState, type Task } from '#proto/gen/swarm';
-import { isActive } from '#proto/model/node/occupancy';
 import { assign, type Decision } from '../decision.ts';
 import { failuresMax } from '../node-info.ts';
 import { without } from '../predecessors.ts';

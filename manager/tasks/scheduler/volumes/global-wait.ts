@@ -4,11 +4,11 @@
  */
 import type { Homes } from '#manager/state/places/homes';
 import { isUnwritten, type NodeLookup, volumesOf } from '#manager/state/places/places';
+import { hostnameOf } from '#model/node/basics';
+import { isDisposable } from '#model/volumes/away';
+import { namesOn } from '#model/volumes/names';
+import { reportedVolume } from '#model/volumes/report';
 import { type Node, type Task, type VolumePlace, VolumePlaceState } from '#proto/gen/swarm';
-import { hostnameOf } from '#proto/model/node/basics';
-import { isDisposable } from '#proto/model/volumes/away';
-import { namesOn } from '#proto/model/volumes/names';
-import { reportedVolume } from '#proto/model/volumes/report';
 import type { Decision } from '../decision.ts';
 import { fromBackup, waiting, withoutData } from './volume-plan.ts';
 

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import * as fc from 'fast-check';
+import { replicaVolumes } from '#model/volumes/replica-volumes';
 import { Annotations, NodeSpecAvailability, TaskState } from '#proto/gen/swarm';
-import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { runs } from '#test/support/runs';
 import { DataCluster, type Start } from './testing/data-cluster.ts';
 import { outcome, story } from './testing/stories.ts';

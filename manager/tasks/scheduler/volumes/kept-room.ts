@@ -3,9 +3,9 @@
  * reservations, the host ports or the place in a limit of replicas, and the replica could not start.
  */
 import type { Homes } from '#manager/state/places/homes';
+import { isActive } from '#model/node/occupancy';
+import { nodeBoundSources } from '#model/volumes/node-bound';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { isActive } from '#proto/model/node/occupancy';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import type { Decision } from '../decision.ts';
 import { hostPortsOf, reservationsOf } from '../node-info.ts';
 import type { NodeSet } from '../node-set.ts';

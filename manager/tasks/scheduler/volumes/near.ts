@@ -2,13 +2,14 @@
  * Places a replica that has no data yet beside the volumes in its label `shoal.volumes.near`. Two
  * services with a volume each must start on one node if a third service mounts both.
  */
+
+import { stackOf } from '#model/access/roles';
+import { isDown } from '#model/node/basics';
+import { isActive } from '#model/node/occupancy';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
+import { namedVolumeMounts } from '#model/volumes/mounts';
 import type { Task } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { isDown } from '#proto/model/node/basics';
-import { isActive } from '#proto/model/node/occupancy';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
-import { namedVolumeMounts } from '#proto/model/volumes/mounts';
 import type { Decision } from '../decision.ts';
 import { constraintFilter } from '../filters/constraint.ts';
 import type { NodeInfo } from '../node-info.ts';

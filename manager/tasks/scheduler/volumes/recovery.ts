@@ -7,10 +7,10 @@ import {
 } from '#manager/state/places/inventory';
 import { isSlot } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
+import { unmetConstraint } from '#model/base/constraint';
+import { driverOptionsOf } from '#model/volumes/mounts';
+import { trackedOn } from '#model/volumes/tracked';
 import { NodeStatusState } from '#proto/gen/swarm';
-import { unmetConstraint } from '#proto/model/constraint';
-import { driverOptionsOf } from '#proto/model/volumes/mounts';
-import { trackedOn } from '#proto/model/volumes/tracked';
 import { tieOf } from './destination.ts';
 
 export interface Recovery {

@@ -4,12 +4,12 @@
  */
 import { isBoundTo } from '#manager/state/places/places';
 import { type ReadTx, slotKey } from '#manager/state/store/types';
+import { compareCreation } from '#model/base/creation-order';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { occupies } from '#model/node/occupancy';
+import { isLocalData } from '#model/volumes/local-data';
+import { type Storage, storageOf } from '#model/volumes/users';
 import type { Node, Task } from '#proto/gen/swarm';
-import { compareCreation } from '#proto/model/clocks/creation-order';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { occupies } from '#proto/model/node/occupancy';
-import { isLocalData } from '#proto/model/volumes/local-data';
-import { type Storage, storageOf } from '#proto/model/volumes/users';
 import type { Decision } from '../decision.ts';
 import { waiting } from './volume-plan.ts';
 

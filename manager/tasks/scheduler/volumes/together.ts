@@ -2,12 +2,13 @@
  * Places the replicas of a service that stay together. Each joins the tasks that have its data. Only
  * if there is none, it is placed like a single replica, and the next ones join it.
  */
+
+import { isDown } from '#model/node/basics';
+import { isActive } from '#model/node/occupancy';
+import { localDataOf, mountsSource } from '#model/volumes/local-data';
+import { namesOn } from '#model/volumes/names';
+import { normalSource } from '#model/volumes/normal-path';
 import type { Mount, Task } from '#proto/gen/swarm';
-import { isDown } from '#proto/model/node/basics';
-import { isActive } from '#proto/model/node/occupancy';
-import { localDataOf, mountsSource } from '#proto/model/volumes/local-data';
-import { namesOn } from '#proto/model/volumes/names';
-import { normalSource } from '#proto/model/volumes/normal-path';
 import type { Decision } from '../decision.ts';
 import { constraintFilter } from '../filters/constraint.ts';
 import type { NodeInfo } from '../node-info.ts';

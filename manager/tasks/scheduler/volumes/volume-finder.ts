@@ -5,10 +5,10 @@
  */
 
 import type { Holder, Homes } from '#manager/state/places/homes';
+import { msOfTimestamp } from '#model/base/time';
+import { staysTogether } from '#model/volumes/local-data';
+import { lastingSources, namesOn } from '#model/volumes/names';
 import type { Task } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
-import { staysTogether } from '#proto/model/volumes/local-data';
-import { lastingSources, namesOn } from '#proto/model/volumes/names';
 import type { Group } from '../candidates.ts';
 import { constraintFilter } from '../filters/constraint.ts';
 import { failuresMax, hostPortsOf, type NodeInfo } from '../node-info.ts';

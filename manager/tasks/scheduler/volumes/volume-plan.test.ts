@@ -6,6 +6,10 @@ import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { type Homes, noHomes } from '#manager/state/places/homes';
 import { placeOn } from '#manager/state/places/places';
 import { createTestStore } from '#manager/state/store/testing/test-store';
+import { timestampOfMs } from '#model/base/time';
+import { sentenceOf } from '#model/reasons/sentences';
+import { settings } from '#model/settings/table';
+import { lastingSources, namesOn } from '#model/volumes/names';
 import {
   Annotations,
   ContainerSpec,
@@ -36,10 +40,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { sentenceOf } from '#proto/model/reasons/sentences';
-import { settings } from '#proto/model/settings/table';
-import { timestampOfMs } from '#proto/model/time';
-import { lastingSources, namesOn } from '#proto/model/volumes/names';
 import { runs } from '#test/support/runs';
 import { NodeSet } from '../node-set.ts';
 import { planSchedule } from '../plan.ts';

@@ -6,6 +6,19 @@
 import { shellWord } from '#lib/text/shell-quote';
 import type { Homes } from '#manager/state/places/homes';
 import { homeOf, type NodeLookup, volumesOf } from '#manager/state/places/places';
+import { unmetConstraint } from '#model/base/constraint';
+import { hostnameOf } from '#model/node/basics';
+import { isActive } from '#model/node/occupancy';
+import { removalCommand } from '#model/node/rejoin';
+import { type Reason, volumeText } from '#model/reasons/sentences';
+import { reasonOf } from '#model/reasons/task';
+import { settings } from '#model/settings/table';
+import { recoveryPolicyOf } from '#model/volumes/away';
+import { activityOf } from '#model/volumes/blocked';
+import { isDrained } from '#model/volumes/drain';
+import { dataPathsOf } from '#model/volumes/local-data';
+import { namesOn } from '#model/volumes/names';
+import { nodeBoundSources } from '#model/volumes/node-bound';
 import {
   NodeRole,
   NodeStatusState,
@@ -15,19 +28,6 @@ import {
   type VolumePlace,
   VolumePlaceState,
 } from '#proto/gen/swarm';
-import { unmetConstraint } from '#proto/model/constraint';
-import { hostnameOf } from '#proto/model/node/basics';
-import { isActive } from '#proto/model/node/occupancy';
-import { removalCommand } from '#proto/model/node/rejoin';
-import { type Reason, volumeText } from '#proto/model/reasons/sentences';
-import { reasonOf } from '#proto/model/reasons/task';
-import { settings } from '#proto/model/settings/table';
-import { recoveryPolicyOf } from '#proto/model/volumes/away';
-import { isDrained } from '#proto/model/volumes/drain';
-import { activityOf } from '#proto/model/volumes/holds';
-import { dataPathsOf } from '#proto/model/volumes/local-data';
-import { namesOn } from '#proto/model/volumes/names';
-import { nodeBoundSources } from '#proto/model/volumes/node-bound';
 import { assign, type Decision } from '../decision.ts';
 import type { NodeInfo } from '../node-info.ts';
 import { Pipeline } from '../pipeline.ts';

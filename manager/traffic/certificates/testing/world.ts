@@ -10,9 +10,12 @@ import { unavailable, type WebRequest } from '#lib/http/web';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { defaultDirectory } from '#manager/model/acme-settings';
 import { fullReconcilePeriodMs, LeaderLoop } from '#manager/state/loop/leader-loop';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import type { Store } from '#manager/state/store/types';
+import type { ChallengeBoard } from '#manager/traffic/edge/challenges';
+import { certificateOf, certificateProblemOf, hostCertificates } from '#model/edge/certificates';
 import {
   Annotations,
   Cluster,
@@ -23,13 +26,6 @@ import {
   Service,
   ServiceSpec,
 } from '#proto/gen/swarm';
-import { defaultDirectory } from '#proto/model/edge/acme-settings';
-import {
-  certificateOf,
-  certificateProblemOf,
-  hostCertificates,
-} from '#proto/model/edge/certificates';
-import type { ChallengeBoard } from '#proto/model/edge/challenges';
 import { CertificateKeeper } from '../keeper.ts';
 import { Orders, type OrdersDeps } from '../orders.ts';
 

@@ -1,13 +1,13 @@
 /** Decides when the job that moves a provider's address runs, and for which node. Pure. */
 import { withoutIpv4Mapping } from '#lib/ip/ip-address';
 import type { ReadTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { addressRankOf, type Floating, floatingReportOf } from '#model/edge/floating';
+import { hostnameOf, isDown, isLost } from '#model/node/basics';
+import { unattendedMsMax } from '#model/service/one-off';
+import { isOnNode } from '#model/volumes/drain';
 import { type AddressMove, type Node, type Task, TaskState } from '#proto/gen/swarm';
-import { addressRankOf, type Floating, floatingReportOf } from '#proto/model/edge/floating';
-import { deepEqual } from '#proto/model/equal';
-import { hostnameOf, isDown, isLost } from '#proto/model/node/basics';
-import { unattendedMsMax } from '#proto/model/one-off';
-import { isTerminal, observedState } from '#proto/model/task-state';
-import { isOnNode } from '#proto/model/volumes/drain';
 
 /** The scheduler places a task at once, if any node fits. */
 const unplacedMsMax = 15_000;

@@ -7,16 +7,11 @@ import { isShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import type { Planner } from '#manager/state/loop/leader-loop';
 import type { Commit, ReadTx, Store, WriteTx } from '#manager/state/store/types';
+import { newTaskId } from '#model/base/container-ids';
+import { deepEqual } from '#model/base/equal';
+import { addressMoveKey, addressMoves, floatingOf, floatingPolicyOf } from '#model/edge/floating';
+import { asUnattended, isUnattended } from '#model/service/one-off';
 import { AddressMove, CreateOneOffTaskRequest, type Task, TaskState } from '#proto/gen/swarm';
-import { newTaskId } from '#proto/model/container-ids';
-import {
-  addressMoveKey,
-  addressMoves,
-  floatingOf,
-  floatingPolicyOf,
-} from '#proto/model/edge/floating';
-import { deepEqual } from '#proto/model/equal';
-import { asUnattended, isUnattended } from '#proto/model/one-off';
 import { decideMove, failed } from './decide.ts';
 
 export interface AddressMoverDeps {

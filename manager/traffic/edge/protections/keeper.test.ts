@@ -5,6 +5,7 @@ import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import { seededRandom } from '#lib/random';
+import { ensureRouteAuthority } from '#manager/traffic/certificates/route-authority';
 import { NetworkTables } from '#manager/traffic/network-tables/network-tables';
 import { context, TablesBench } from '#manager/traffic/network-tables/testing/tables-bench';
 import { ReportTablesRequest } from '#proto/gen/shoal';
@@ -17,7 +18,6 @@ import {
   Service,
   ServiceSpec,
 } from '#proto/gen/swarm';
-import { ensureRouteAuthority } from '#proto/model/edge/route-authority';
 import { runs } from '#test/support/runs';
 import { ProtectionKeeper } from './keeper.ts';
 

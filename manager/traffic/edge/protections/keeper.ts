@@ -6,9 +6,9 @@ import { ReconcileLoop } from '#lib/reconcile-loop';
 import { slices } from '#lib/slices';
 import type { LeaderLoopDeps } from '#manager/state/loop/leader-loop';
 import type { ReadTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { StoredKind } from '#model/stored/stored-kind';
 import { ConfirmedProtections, ProtectedService } from '#proto/gen/shoal';
-import { deepEqual } from '#proto/model/equal';
-import { StoredKind } from '#proto/model/stored/stored-kind';
 import { idlePeriodMs } from '../limits.ts';
 import {
   type GatewayRows,

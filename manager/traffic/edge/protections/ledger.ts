@@ -2,9 +2,10 @@
  * Decides which nodes may lack a protection. Pure. Each version of the gateway table has a serial
  * number, and a node lags while a service was narrowed after the last one that it has confirmed.
  */
+
+import { deepEqual } from '#model/base/equal';
+import { forStored } from '#model/settings/read';
 import type { ProtectedService, TableNode, TableService } from '#proto/gen/shoal';
-import { deepEqual } from '#proto/model/equal';
-import { forStored } from '#proto/model/settings/read';
 import { narrows, protectionsOf } from './narrowing.ts';
 
 export interface Ledger {

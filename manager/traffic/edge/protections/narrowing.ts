@@ -1,10 +1,10 @@
 /** Decides whether a change of a service refuses requests that its routes have admitted. Pure. */
 import { type IpBlock, ipBlockCovers, parseIpOrBlock } from '#lib/ip/ip-block';
+import { isFallback } from '#model/edge/fallback';
+import { isProtected } from '#model/edge/options';
+import { isCovered } from '#model/edge/waits';
+import { routeKey } from '#model/settings/types/route';
 import type { RouteProtections, TableService } from '#proto/gen/shoal';
-import { isFallback } from '#proto/model/edge/fallback';
-import { isProtected } from '#proto/model/edge/options';
-import { routeKey } from '#proto/model/edge/route';
-import { isCovered } from '#proto/model/edge/waits';
 
 /** Enough to notice another password, and it keeps the stored records small. */
 const digestChars = 12;

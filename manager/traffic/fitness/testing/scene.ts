@@ -7,6 +7,8 @@ import { statusBeforeStart } from '#manager/state/raft/driver/status';
 import type { RaftStatus } from '#manager/state/raft/types';
 import { createTestStore } from '#manager/state/store/testing/test-store';
 import { makeNode } from '#manager/tasks/scheduler/testing/objects';
+import { ownLevel } from '#model/levels/table';
+import { isDown } from '#model/node/basics';
 import { ReportTablesRequest } from '#proto/gen/shoal';
 import {
   Annotations,
@@ -21,8 +23,6 @@ import {
   PrimaryStatus,
   Service,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { isDown } from '#proto/model/node/basics';
 import { type Sight, type Sights, sightIn } from '../../network-tables/sight.ts';
 import { FitnessKeeper } from '../keeper.ts';
 

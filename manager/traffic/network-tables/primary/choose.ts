@@ -1,10 +1,10 @@
 /** Chooses the primary of a service among the tasks that pass its check. Pure. */
 import type { ReadTx } from '#manager/state/store/types';
+import { isActive, observedState } from '#model/base/task-state';
+import type { RoleReason } from '#model/events/role-changes';
+import { isDown } from '#model/node/basics';
+import { hasPrimaryCheck } from '#model/probes/primary';
 import { type PrimaryStatus, type Service, type Task, TaskState } from '#proto/gen/swarm';
-import type { RoleReason } from '#proto/model/events/role-changes';
-import { isDown } from '#proto/model/node/basics';
-import { hasPrimaryCheck } from '#proto/model/primary';
-import { isActive, observedState } from '#proto/model/task-state';
 import { fateOf } from '../lost-tasks.ts';
 import type { CheckResult, CheckState } from './results.ts';
 

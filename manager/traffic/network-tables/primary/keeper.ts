@@ -2,11 +2,11 @@
 import type { Clock } from '#lib/clock';
 import type { Planner } from '#manager/state/loop/leader-loop';
 import type { Commit, Store, WriteTx } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
+import { recordRoleMove, roleChanges, roleOwner } from '#model/events/role-changes';
+import { isDown } from '#model/node/basics';
+import { hasPrimaryCheck } from '#model/probes/primary';
 import type { Service, Task } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { recordRoleMove, roleChanges, roleOwner } from '#proto/model/events/role-changes';
-import { isDown } from '#proto/model/node/basics';
-import { hasPrimaryCheck } from '#proto/model/primary';
 import { choosePrimary, isChallenged, membersOf, validForMs, whyPrimaryLeft } from './choose.ts';
 import { type CheckState, type SeenResults, seeResults } from './results.ts';
 

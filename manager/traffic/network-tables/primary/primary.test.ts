@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { roleChanges } from '#model/events/role-changes';
 import { EndpointRole, EndpointState } from '#proto/gen/shoal';
 import { ContainerSpec, NodeStatusState, ServiceSpec, TaskSpec, TaskState } from '#proto/gen/swarm';
-import { roleChanges } from '#proto/model/events/role-changes';
 import { openAgent, withCluster } from '../testing/small-cluster.ts';
 import type { TablesBench } from '../testing/tables-bench.ts';
 

@@ -7,6 +7,10 @@ import { type Logger, nullLogger } from '#lib/log';
 import type { CallContext, Handlers } from '#lib/rpc/types';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/state/store/testing/test-store';
+import { ownLevel } from '#model/levels/table';
+import { driverOf, isLan, vniOption } from '#model/network/network';
+import { changeOfPatch, digestsOf } from '#model/network/table-digests';
+import { changeTable } from '#model/network/table-rows';
 import {
   NetworkTable,
   type NetworkTablesService,
@@ -42,10 +46,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { driverOf, isLan, vniOption } from '#proto/model/network';
-import { changeOfPatch, digestsOf } from '#proto/model/table-digests';
-import { changeTable } from '#proto/model/table-rows';
 import { NetworkTables } from '../network-tables.ts';
 import type { VerifyingAgent } from '../verifications.ts';
 

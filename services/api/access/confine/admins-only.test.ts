@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { must } from '#lib/assert';
+import { taskIdLabel } from '#model/base/task-name';
+import { oneOffLabels } from '#model/service/one-off';
+import { settingsOn } from '#model/settings/table';
 import { Annotations, ClusterSpec, ServiceSpec } from '#proto/gen/swarm';
-import { oneOffLabels } from '#proto/model/one-off';
-import { settingsOn } from '#proto/model/settings/table';
-import { taskIdLabel } from '#proto/model/task-name';
 import { makeContainer } from '../../testing/objects.ts';
 import { Site, serviceOf, type Visitor } from '../testing/site.ts';
 

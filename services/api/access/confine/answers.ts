@@ -2,7 +2,7 @@
  * Hides the passwords of shares from viewers and operators. It works on finished answers, so that it
  * covers every route, and routes that send a spec on to the leader still have the password.
  */
-import { withMaskedMounts } from '#proto/model/volumes/passwords';
+import { withMaskedMounts } from '#model/volumes/passwords';
 import { type Answer, jsonType } from '../../http/answer.ts';
 import type { Chunk } from '../../http/raw-connection.ts';
 

@@ -1,5 +1,5 @@
 /** The archive knows services that the managers have forgotten, so it needs a filter of its own. */
-import { coversStack } from '#proto/model/access/roles';
+import { coversStack } from '#model/access/roles';
 import type { Archive, ArchivedTask } from '../../archive/types.ts';
 import type { Scope } from './scope.ts';
 

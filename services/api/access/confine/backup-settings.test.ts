@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { putTarget } from '#model/backups/targets';
 import {
   BackupTarget,
   BackupTargetSpec,
   EngineDescription,
   NodeDescription,
 } from '#proto/gen/swarm';
-import { putTarget } from '#proto/model/backups/targets';
 import { named, Site, serviceOf } from '../testing/site.ts';
 
 test("operator: a target's secret or a shared volume's backups → refused; own ones → accepted", async (t) => {

@@ -1,8 +1,9 @@
 /** Decides which backup settings need an admin. */
+
+import { isSharedWith } from '#model/access/roles';
+import { backupLabelsOf, mountsWithBackups } from '#model/backups/labels';
+import { deepEqual } from '#model/base/equal';
 import type { ServiceSpec, UserSpec } from '#proto/gen/swarm';
-import { isSharedWith } from '#proto/model/access/roles';
-import { backupLabelsOf, mountsWithBackups } from '#proto/model/backups/labels';
-import { deepEqual } from '#proto/model/equal';
 import { seesVolume } from './volumes.ts';
 
 /**

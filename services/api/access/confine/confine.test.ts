@@ -4,6 +4,11 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import * as fc from 'fast-check';
 import { must } from '#lib/assert';
+import { unapprovedOf } from '#manager/state/places/approval';
+import { stackLabel } from '#model/access/roles';
+import { ownLevel } from '#model/levels/table';
+import { predefinedLabel } from '#model/network/network';
+import { isOneOff, oneOffLabels } from '#model/service/one-off';
 import {
   Annotations,
   Driver,
@@ -15,11 +20,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
-import { ownLevel } from '#proto/model/levels/table';
-import { predefinedLabel } from '#proto/model/network';
-import { isOneOff, oneOffLabels } from '#proto/model/one-off';
-import { unapprovedOf } from '#proto/model/volumes/approval';
 import type { FakeBackend } from '../../testing/fake-backend.ts';
 import type { Loose } from '../../testing/harness.ts';
 import { makeContainer, workerId } from '../../testing/objects.ts';

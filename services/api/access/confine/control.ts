@@ -6,6 +6,9 @@
 import type { Service as RpcService } from '#lib/rpc/service';
 import type { CallOptions } from '#lib/rpc/types';
 import { flatMapInTurns } from '#lib/slices';
+import { coversStack, hasRole } from '#model/access/roles';
+import { isActive } from '#model/base/task-state';
+import { isOneOff } from '#model/service/one-off';
 import {
   type Cluster,
   ControlService,
@@ -14,9 +17,6 @@ import {
   TaskState,
   VolumeRights,
 } from '#proto/gen/swarm';
-import { coversStack, hasRole } from '#proto/model/access/roles';
-import { isOneOff } from '#proto/model/one-off';
-import { isActive } from '#proto/model/task-state';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
 import { shownRevisions, shownService, shownTask } from './former-values.ts';

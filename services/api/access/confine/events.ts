@@ -1,6 +1,7 @@
 /** The events that a viewer or operator receives. */
+
+import { coversStack, stackLabel } from '#model/access/roles';
 import type { UserSpec } from '#proto/gen/swarm';
-import { coversStack, stackLabel } from '#proto/model/access/roles';
 import type { ApiEvent } from '../../events/event.ts';
 import { seesVolume } from './volumes.ts';
 

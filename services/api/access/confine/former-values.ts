@@ -3,9 +3,9 @@
  * This hides them from viewers. Operators can read the present values inside a task anyway.
  */
 import type { ReadTx } from '#manager/state/store/types';
+import { hiddenVariablesIn } from '#model/secrets/decrypted';
+import { sourceServiceId } from '#model/service/one-off';
 import type { Service, ServiceSpec, Task, TaskSpec } from '#proto/gen/swarm';
-import { sourceServiceId } from '#proto/model/one-off';
-import { hiddenVariablesIn } from '#proto/model/secrets/decrypted';
 import type { Scope } from './scope.ts';
 
 type Names = ReadonlySet<string>;

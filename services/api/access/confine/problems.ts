@@ -1,7 +1,8 @@
 /** What a viewer or operator sees of the swarm's problems. */
+
+import { coversStack } from '#model/access/roles';
+import { viewerCause } from '#model/problems/open';
 import type { Forecast, GetStatusResponse, Problem, UserSpec } from '#proto/gen/swarm';
-import { coversStack } from '#proto/model/access/roles';
-import { viewerCause } from '#proto/model/problems';
 
 /** Every user sees the nodes. Backup targets belong to no stack. */
 function sees(user: UserSpec, { kind, objectType, stack }: Problem): boolean {

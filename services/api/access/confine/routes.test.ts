@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/state/store/testing/test-store';
+import { stackLabel } from '#model/access/roles';
 import {
   Annotations,
   EdgeNodeStatus,
@@ -14,7 +15,6 @@ import {
   ServiceSpec,
   UserSpec,
 } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
 import { ownRoutes, routeSecretObjections } from './routes.ts';
 
 const olga = UserSpec.create({ role: 'operator', stacks: ['shop'], shared: ['secret:edge_tls'] });

@@ -1,20 +1,20 @@
 /** What a viewer or operator sees of routes, and which secrets their routes may use. */
 
 import type { CallOptions } from '#lib/rpc/types';
+import { coversStack } from '#model/access/roles';
+import type { ClusterView } from '#model/alerts/records';
+import { swarmUseOf } from '#model/checks/swarm-secrets';
+import { hasFallback } from '#model/edge/named-routes';
+import { optionsOf } from '#model/edge/options';
+import { certificateSecretOf, routesOf } from '#model/edge/routes';
+import { settings } from '#model/settings/table';
+import type { ResourceView } from '#model/stored/stored-kind';
 import {
   type ListRoutesResponse,
   ListSecretsRequestFilters,
   type ServiceSpec,
   type UserSpec,
 } from '#proto/gen/swarm';
-import { coversStack } from '#proto/model/access/roles';
-import { swarmUseOf } from '#proto/model/access/swarm-secrets';
-import type { ClusterView } from '#proto/model/alerts/records';
-import { hasFallback } from '#proto/model/edge/named-routes';
-import { optionsOf } from '#proto/model/edge/options';
-import { certificateSecretOf, routesOf } from '#proto/model/edge/routes';
-import { settings } from '#proto/model/settings/table';
-import type { ResourceView } from '#proto/model/stored/stored-kind';
 import type { Control } from '../../routes/cluster/control.ts';
 import { mayUse } from './service-spec.ts';
 

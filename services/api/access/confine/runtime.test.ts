@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { ownLevel } from '#model/levels/table';
 import { NodeDescription } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
 import { Site, serviceOf } from '../testing/site.ts';
 
 test("operator: a runtime, or a change of a service with an admin's runtime → refused", async (t) => {

@@ -3,6 +3,10 @@ import { ShoalError, unlessMissing } from '#lib/errors';
 import type { CallOptions } from '#lib/rpc/types';
 import { mapInBatches } from '#lib/slices';
 import type { ReadTx } from '#manager/state/store/types';
+import { coversStack, sharedNames, stackLabel, stackOf } from '#model/access/roles';
+import { aboutField } from '#model/base/validate';
+import { isPredefined, predefinedLabel } from '#model/network/network';
+import { isOneOff, sourceServiceId } from '#model/service/one-off';
 import {
   type Annotations,
   type GetConfigRequest,
@@ -16,10 +20,6 @@ import {
   type UserSpec,
   type VolumeRights,
 } from '#proto/gen/swarm';
-import { coversStack, sharedNames, stackLabel, stackOf } from '#proto/model/access/roles';
-import { isPredefined, predefinedLabel } from '#proto/model/network';
-import { isOneOff, sourceServiceId } from '#proto/model/one-off';
-import { aboutField } from '#proto/model/validate/common';
 import type { Swarm } from '../../backend.ts';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';

@@ -1,10 +1,10 @@
 /** Decides which of Shoal's own labels on a service need an admin. */
 
 import type { ReadTx } from '#manager/state/store/types';
+import { coversStack, stackOf } from '#model/access/roles';
+import { dependenciesOf } from '#model/service/depends-on';
+import { allSettings, settings } from '#model/settings/table';
 import type { ServiceSpec, UserSpec } from '#proto/gen/swarm';
-import { coversStack, stackOf } from '#proto/model/access/roles';
-import { dependenciesOf } from '#proto/model/depends-on';
-import { allSettings, settings } from '#proto/model/settings/table';
 import { sharedVolumeObjections } from './backup-settings.ts';
 
 interface LabelFacts {

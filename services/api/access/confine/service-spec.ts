@@ -3,6 +3,16 @@
  * reach the objects of another stack.
  */
 
+import { coversStack, isSharedWith, type SharedKind, stackOf } from '#model/access/roles';
+import type { ClusterView } from '#model/alerts/records';
+import { deepEqual } from '#model/base/equal';
+import { swarmUseOf } from '#model/checks/swarm-secrets';
+import { neededBy } from '#model/host-access/policy';
+import { capabilityName, defaultCapabilities, sysctlOwner } from '#model/kernel/names';
+import { isFileLogDriver, noLogDriver } from '#model/logging/log-driver';
+import { driverOf, networkName, overlayDriver } from '#model/network/network';
+import { settings } from '#model/settings/table';
+import type { ResourceView } from '#model/stored/stored-kind';
 import {
   type Annotations,
   type ContainerSpec,
@@ -15,16 +25,6 @@ import {
   type TaskSpec,
   type UserSpec,
 } from '#proto/gen/swarm';
-import { coversStack, isSharedWith, type SharedKind, stackOf } from '#proto/model/access/roles';
-import { swarmUseOf } from '#proto/model/access/swarm-secrets';
-import type { ClusterView } from '#proto/model/alerts/records';
-import { deepEqual } from '#proto/model/equal';
-import { neededBy } from '#proto/model/host-access/policy';
-import { capabilityName, defaultCapabilities, sysctlOwner } from '#proto/model/kernel/names';
-import { isFileLogDriver, noLogDriver } from '#proto/model/logging/log-driver';
-import { driverOf, networkName, overlayDriver } from '#proto/model/network';
-import { settings } from '#proto/model/settings/table';
-import type { ResourceView } from '#proto/model/stored/stored-kind';
 import { type VolumeView, volumeObjection } from './volumes.ts';
 
 /** What the decision needs to know besides the spec. */

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { putRecord } from '#manager/state/places/records';
+import { putTarget } from '#model/backups/targets';
 import { BackupTarget, BackupTargetSpec, ReplicaVolumes, VolumePlace } from '#proto/gen/swarm';
-import { putTarget } from '#proto/model/backups/targets';
 import type { BackupStatusJson } from '#services/api-types/storage';
 import { workerId } from '../../testing/objects.ts';
 import { Site, serviceOf } from '../testing/site.ts';

@@ -1,6 +1,7 @@
 /** What a viewer or operator sees of backups and moves, and which backups an operator may start. */
 import { withoutStorageDetail } from '#lib/restic/problems';
 import type { CallOptions } from '#lib/rpc/types';
+import { coversStack } from '#model/access/roles';
 import {
   type Backup,
   type BackupOmission,
@@ -16,7 +17,6 @@ import {
   type VolumeBackupStatus,
   type VolumeOperationStatus,
 } from '#proto/gen/swarm';
-import { coversStack } from '#proto/model/access/roles';
 import { refusal } from '../refusal.ts';
 import { notFound, type Scope } from './scope.ts';
 import { seesVolume } from './volumes.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { settings } from '#model/settings/table';
 import { Annotations, ServiceSpec } from '#proto/gen/swarm';
-import { settings } from '#proto/model/settings/table';
 import { taskCountObjections } from './task-count.ts';
 
 const replicated = (replicas: number, labels = {}): ServiceSpec =>

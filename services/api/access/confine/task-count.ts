@@ -1,7 +1,8 @@
 /** Limits how many tasks an operator may give one service. */
+
+import { activeScalePolicy } from '#model/scaling/replicas';
+import { replicasOf } from '#model/service/defaults';
 import type { ServiceSpec } from '#proto/gen/swarm';
-import { activeScalePolicy } from '#proto/model/scaling/replicas';
-import { replicasOf } from '#proto/model/spec-defaults';
 
 /** The leader plans all tasks of a service in one step. For this many, that takes about 50 ms. */
 export const operatorTasksMax = 1_000;

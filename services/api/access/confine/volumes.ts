@@ -2,6 +2,10 @@
  * Decides which volumes a user may see and mount. The cluster has no objects for volumes, so a
  * volume belongs to the stack whose name it begins with, as `stack deploy` names it.
  */
+
+import { coversStack, isSharedWith, stackOf } from '#model/access/roles';
+import { namedVolumeMounts, sourceKey } from '#model/volumes/mounts';
+import { mayHaveOptions } from '#model/volumes/report';
 import {
   type Annotations,
   type Mount,
@@ -11,9 +15,6 @@ import {
   type Task,
   type UserSpec,
 } from '#proto/gen/swarm';
-import { coversStack, isSharedWith, stackOf } from '#proto/model/access/roles';
-import { namedVolumeMounts, sourceKey } from '#proto/model/volumes/mounts';
-import { mayHaveOptions } from '#proto/model/volumes/report';
 
 export interface VolumeView {
   readonly service: { all(): readonly Service[] };
@@ -76,7 +77,7 @@ export function unverifiedVolumes(
 
 /**
  * Names the volume and says why it needs an admin; undefined if the user may mount it. This refuses
- * early what the managers know. The node decides, see `proto/model/volumes/approval.ts`.
+ * early what the managers know. The node decides, see `manager/state/places/approval.ts`.
  */
 export function volumeObjection(
   user: UserSpec,

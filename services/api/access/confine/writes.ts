@@ -2,6 +2,12 @@
 
 import { ShoalError } from '#lib/errors';
 import type { CallOptions } from '#lib/rpc/types';
+import { coversStack } from '#model/access/roles';
+import { parseImageReference } from '#model/base/image-reference';
+import { swarmUseOf } from '#model/checks/swarm-secrets';
+import { driverOf, overlayDriver, vniOption } from '#model/network/network';
+import { refusedAs } from '#model/reasons/refusals';
+import { provenSpecOf } from '#model/service/one-off';
 import {
   type Annotations,
   GetNetworkRequest,
@@ -16,12 +22,6 @@ import {
   type Version,
   type VolumeRights,
 } from '#proto/gen/swarm';
-import { coversStack } from '#proto/model/access/roles';
-import { swarmUseOf } from '#proto/model/access/swarm-secrets';
-import { parseImageReference } from '#proto/model/image-reference';
-import { driverOf, overlayDriver, vniOption } from '#proto/model/network';
-import { provenSpecOf } from '#proto/model/one-off';
-import { refusedAs } from '#proto/model/reasons/refusals';
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
 import { fallbackObjections } from './routes.ts';

@@ -1,11 +1,11 @@
 /** Runs the server of "Sign in" while this node is a manager and the swarm names a host for it. */
 import { explain } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { dashboardOf } from '#model/dashboard/site';
+import { certificateOf } from '#model/edge/certificates';
+import { nodeCondition } from '#model/node/conditions';
+import { originOf } from '#model/settings/types/dashboard-address';
 import type { NodeCondition } from '#proto/gen/swarm';
-import { originOf } from '#proto/model/dashboard/address';
-import { dashboardOf } from '#proto/model/dashboard/site';
-import { certificateOf } from '#proto/model/edge/certificates';
-import { nodeCondition } from '#proto/model/node/conditions';
 import { localView } from '../../routes/cluster/control.ts';
 import type { NetworkApiDeps } from '../tls/network-api.ts';
 import type { SignInServer } from './server.ts';

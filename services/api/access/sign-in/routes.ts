@@ -7,8 +7,8 @@ import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import { type Attempt, authorizationUrl, codeOf, newSecret } from '#lib/oidc/code-flow';
 import { sha256Hex } from '#lib/sha256';
+import { browserProviders } from '#model/access/trust';
 import { FinishLoginRequest } from '#proto/gen/swarm';
-import { browserProviders } from '#proto/model/access/trust';
 import {
   type BegunLoginJson,
   loginPath,

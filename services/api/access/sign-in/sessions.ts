@@ -6,10 +6,10 @@ import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { callerOf } from '#model/access/callers';
+import { spentTokens } from '#model/access/trust';
+import { authorityIn } from '#model/access/users';
 import { DashboardSession } from '#proto/gen/swarm';
-import { callerOf } from '#proto/model/access/callers';
-import { spentTokens } from '#proto/model/access/trust';
-import { authorityIn } from '#proto/model/access/users';
 import { secretOf } from '#services/dashboard/proxy/admit';
 import type { Identity } from '../identify.ts';
 

@@ -3,7 +3,7 @@ import type { TestContext } from 'node:test';
 import { authorizationUrl, codeOf, nonceOfKey } from '#lib/oidc/code-flow';
 import { createCsr, publicKeyOfCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
-import { ownLevel } from '#proto/model/levels/table';
+import { ownLevel } from '#model/levels/table';
 import { type IssuerOptions, TestIssuer } from '#test/support/issuer';
 import type { Loose } from '../../testing/harness.ts';
 import { Site, Visitor } from './site.ts';

@@ -13,8 +13,8 @@ import { fingerprintOf, issueLeaf, type KeyPair, parseCertificate } from '#lib/t
 import { generateKey, privateKeyOf, publicKeyDer } from '#lib/tls/keys';
 import { dersOf, pemOf } from '#lib/tls/pem';
 import { chainProblem, isKeyOf } from '#lib/tls/verify';
-import { loginOfUri } from '#proto/model/access/callers';
-import type { Authority } from '#proto/model/access/users';
+import { loginOfUri } from '#model/access/callers';
+import type { Authority } from '#model/access/users';
 import type { ClientCertificate } from '../identify.ts';
 import type { NetworkOptions } from './options.ts';
 

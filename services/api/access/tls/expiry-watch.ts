@@ -5,8 +5,8 @@ import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { certificateInfo, type Validity } from '#lib/tls/certificate';
 import { dersOf, pemOf } from '#lib/tls/pem';
+import { nodeCondition } from '#model/node/conditions';
 import type { NodeCondition } from '#proto/gen/swarm';
-import { nodeCondition } from '#proto/model/node/conditions';
 import type { Backend } from '../../backend.ts';
 import { dayMs, type GivenFiles } from './credentials.ts';
 

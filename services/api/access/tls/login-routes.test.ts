@@ -10,7 +10,7 @@ import { certificateInfo, createRoot, issueLeaf, parseCertificate } from '#lib/t
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
 import { spentTokensMax } from '#manager/control/users/spent';
-import { providerSettings, spentTokens } from '#proto/model/access/trust';
+import { providerSettings, spentTokens } from '#model/access/trust';
 import { TestIssuer } from '#test/support/issuer';
 import { recheckMs } from '../open-requests.ts';
 import { LoginSite } from '../testing/login-site.ts';

@@ -6,14 +6,14 @@ import { explain, ShoalError } from '#lib/errors';
 import { withoutIpv4Mapping } from '#lib/ip/ip-address';
 import { tokenBytesMax } from '#lib/oidc/code-flow';
 import type { ReadTx } from '#manager/state/store/types';
+import { browserProviders, rulesOf } from '#model/access/trust';
+import { authorityIn } from '#model/access/users';
+import { rfc3339, timestampOfMs } from '#model/base/time';
 import type {
   FinishLoginRequest,
   FinishLoginResponse,
   GetLoginPageResponse,
 } from '#proto/gen/swarm';
-import { browserProviders, rulesOf } from '#proto/model/access/trust';
-import { authorityIn } from '#proto/model/access/users';
-import { rfc3339, timestampOfMs } from '#proto/model/time';
 import type { ProviderJson } from '#services/dashboard/protocol';
 import { readerOf } from '../../convert/reader.ts';
 import { type Answer, json } from '../../http/answer.ts';

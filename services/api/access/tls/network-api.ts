@@ -10,7 +10,7 @@ import { networkInterfaces } from 'node:os';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { explain, ShoalError } from '#lib/errors';
 import type { ReconcileLoop } from '#lib/reconcile-loop';
-import { authorityIn, serverNamesIn, type UserView } from '#proto/model/access/users';
+import { authorityIn, serverNamesIn, type UserView } from '#model/access/users';
 import { closeServer } from '../../http/listener.ts';
 import { HttpServer, type HttpServerDeps, serverOptions } from '../../http/server.ts';
 import { localView } from '../../routes/cluster/control.ts';

@@ -6,14 +6,14 @@ import {
   type NamespaceMode,
   type NodeAccess,
 } from '#machine/runtime/access';
-import type { GpuRequest } from '#proto/model/host-access/gpus';
 import {
   type DeviceMapping,
   isCdiName,
   isDevicePermissions,
   parseDeviceRule,
-} from '#proto/model/kernel/devices';
-import { runtimeName } from '#proto/model/settings/container-values';
+} from '#model/kernel/devices';
+import { runtimeName } from '#model/settings/types/container';
+import type { GpuRequest } from '#model/settings/types/gpus';
 import { invalidJson } from '../codec.ts';
 import type { Reader } from '../reader.ts';
 import { int32, list, text } from '../values.ts';

@@ -9,15 +9,15 @@ import {
 } from '#machine/containers/defaults';
 import type { RestartPolicy, StandaloneRequest } from '#machine/containers/standalone/types';
 import type { ImageInfo } from '#machine/images/types';
-import { Driver } from '#proto/gen/swarm';
 import {
   isFileLogDriver,
   type LogSettings,
   logSettingsOf,
   noLogDriver,
   requireLogDriver,
-} from '#proto/model/logging/log-driver';
-import { refuseUnknownLabels } from '#proto/model/settings/validate';
+} from '#model/logging/log-driver';
+import { refuseUnknownLabels } from '#model/settings/validate';
+import { Driver } from '#proto/gen/swarm';
 import { stopContainerDefaultMs } from '../../limits.ts';
 import { type Codec, invalidJson } from '../codec.ts';
 import { Reader } from '../reader.ts';

@@ -5,7 +5,7 @@ import type {
   DeviceCount,
   InterfaceCounters,
 } from '#machine/containers/usage';
-import { zeroTimeText } from '#proto/model/time';
+import { zeroTimeText } from '#model/base/time';
 
 function cpuJson(cpu: CpuUsage | undefined, node: ContainerUsage['node'] | undefined) {
   return {

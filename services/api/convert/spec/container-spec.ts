@@ -2,6 +2,8 @@
  * The container part of a service's task template. Registry credentials travel in headers and are
  * never part of this JSON.
  */
+
+import { referencesMax } from '#model/base/limits';
 import { BoolValue } from '#proto/gen/google';
 import {
   ContainerSpec,
@@ -10,7 +12,6 @@ import {
   HealthConfig,
   ContainerSpecIsolation as Isolation,
 } from '#proto/gen/swarm';
-import { referencesMax } from '#proto/model/limits';
 import { fieldsOf, record } from '../record.ts';
 import {
   duration,

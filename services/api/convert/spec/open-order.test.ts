@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withDefaults } from '#proto/model/revision/update-defaults';
+import { withDefaults } from '#model/updates/defaults';
 import { isSameService } from '#services/service-spec/compare';
 import { specJson } from '../history.ts';
 import { serviceSpec } from './service-spec.ts';

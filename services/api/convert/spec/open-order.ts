@@ -2,8 +2,9 @@
  * Keeps an absent `Order` apart from `stop-first` where Shoal may choose start-first. Other services
  * get and show `stop-first`, as in Docker.
  */
+
+import { keepsOrderOpen, type RolloutKind } from '#model/updates/order';
 import type { ServiceSpec, UpdateConfig } from '#proto/gen/swarm';
-import { keepsOrderOpen, type RolloutKind } from '#proto/model/edge/update-order';
 import type { Reader } from '../reader.ts';
 
 /** `input` is the JSON from which `spec` was decoded. */

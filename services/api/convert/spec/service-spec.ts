@@ -1,5 +1,8 @@
 /** The spec of a service. */
 import { ShoalError } from '#lib/errors';
+import { networksMax } from '#model/base/limits';
+import { validateSize } from '#model/base/validate';
+import { defaultReplicas } from '#model/service/defaults';
 import {
   EndpointSpec,
   UpdateConfigFailureAction as FailureAction,
@@ -12,9 +15,6 @@ import {
   UpdateConfig,
   UpdateConfigUpdateOrder as UpdateOrder,
 } from '#proto/gen/swarm';
-import { networksMax } from '#proto/model/limits';
-import { defaultReplicas } from '#proto/model/spec-defaults';
-import { validateSize } from '#proto/model/validate/common';
 import { readerOf } from '../reader.ts';
 import { fieldsOf, record } from '../record.ts';
 import { float32, list, optional, plainDuration, uint64, word } from '../values.ts';

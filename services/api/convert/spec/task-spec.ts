@@ -4,6 +4,7 @@
  * set.
  */
 import { ShoalError } from '#lib/errors';
+import { networksMax } from '#model/base/limits';
 import { Int64Value } from '#proto/gen/google';
 import {
   RestartPolicyRestartCondition as Condition,
@@ -18,7 +19,6 @@ import {
   SpreadOver,
   TaskSpec,
 } from '#proto/gen/swarm';
-import { networksMax } from '#proto/model/limits';
 import { readerOf } from '../reader.ts';
 import { type Field, fieldsOf, record } from '../record.ts';
 import {

@@ -1,5 +1,20 @@
 /** Decides what a change of a service does to the anonymous volumes of its tasks. Pure. */
 import type { ReadTx } from '#manager/state/store/types';
+import { unmetConstraint } from '#model/base/constraint';
+import { isWanted } from '#model/base/task-state';
+import { carriedOf } from '#model/files/carried';
+import { isDown } from '#model/node/basics';
+import { hasSameHostPorts, makesSameContainer } from '#model/updates/container-identity';
+import { standingConsents } from '#model/updates/discard-consent';
+import {
+  anonymousPathsIn,
+  coveringMount,
+  filesMatter,
+  keepsData,
+  mountAt,
+  writtenPathsIn,
+} from '#model/volumes/anonymous';
+import { normalPath } from '#model/volumes/normal-path';
 import {
   type Mount,
   MountType,
@@ -8,21 +23,6 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { unmetConstraint } from '#proto/model/constraint';
-import { carriedOf } from '#proto/model/files/carried';
-import { isDown } from '#proto/model/node/basics';
-import { hasSameHostPorts, makesSameContainer } from '#proto/model/revision/container-identity';
-import { isWanted } from '#proto/model/task-state';
-import {
-  anonymousPathsIn,
-  coveringMount,
-  filesMatter,
-  keepsData,
-  mountAt,
-  writtenPathsIn,
-} from '#proto/model/volumes/anonymous';
-import { standingConsents } from '#proto/model/volumes/discard-consent';
-import { normalPath } from '#proto/model/volumes/normal-path';
 
 /** As the orchestrator decides it, except that new reservations are taken to fit. */
 function keepsContainer(

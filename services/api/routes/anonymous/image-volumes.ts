@@ -1,8 +1,8 @@
 /** Finds the paths that the image of a service declares with `VOLUME`, without pulling it. */
 import { isShoalError } from '#lib/errors';
+import { coversStack, stackOf } from '#model/access/roles';
+import { imageReferenceText, parseImageReference } from '#model/base/image-reference';
 import type { ServiceSpec } from '#proto/gen/swarm';
-import { coversStack, stackOf } from '#proto/model/access/roles';
-import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
 import type { ApiRequest } from '../../http/request.ts';
 import { registryLookupDeadlineMs } from '../../limits.ts';
 import { withDeadline } from '../deadline.ts';

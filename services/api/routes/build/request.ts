@@ -8,7 +8,7 @@ import type { BuildRequest, StepLimits } from '#machine/builds/types';
 import type { NetworkSettings } from '#machine/containers/standalone/types';
 import { credentialsOf, type RegistryAuth } from '#machine/images/registry-client/credentials';
 import { type Platform, parsePlatform } from '#machine/images/registry-client/platform';
-import { isWasm } from '#proto/model/platform';
+import { isWasm } from '#model/base/platform';
 import type { Codec } from '../../convert/codec.ts';
 import { fullImageName } from '../../convert/image.ts';
 import { Reader } from '../../convert/reader.ts';

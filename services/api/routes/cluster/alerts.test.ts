@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { alertFailures, alertLedgers, ledgerKey } from '#model/alerts/records';
+import { timestampOfMs } from '#model/base/time';
+import { problemRecords } from '#model/problems/open';
 import { AlertLedger, Problem, ProblemSeverity } from '#proto/gen/swarm';
-import { alertFailures, alertLedgers, ledgerKey } from '#proto/model/alerts/records';
-import { problemRecords } from '#proto/model/problems';
-import { timestampOfMs } from '#proto/model/time';
 import { shoal } from '#services/cli/testing/shoal';
 import { named, Site, serviceOf } from '../../access/testing/site.ts';
 

@@ -1,6 +1,7 @@
 /** `/shoal/v1/alerts`: what the receiver was told, tests of it, and mutes. */
+
+import { durationOfMs, rfc3339 } from '#model/base/time';
 import type { AlertDestination, AlertMute, TestAlertsResponse } from '#proto/gen/swarm';
-import { durationOfMs, rfc3339 } from '#proto/model/time';
 import type {
   AlertDestinationJson,
   AlertDestinationsJson,

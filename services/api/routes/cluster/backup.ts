@@ -5,7 +5,7 @@ import type { Chunks } from '#lib/chunks';
 import { ShoalError } from '#lib/errors';
 import { chunksAtMost } from '#lib/read-at-most';
 import { stateBytesMaxIn, stateTooLargeText } from '#lib/restic/state-size';
-import { msOfTimestamp, parseRfc3339 } from '#proto/model/time';
+import { msOfTimestamp, parseRfc3339 } from '#model/base/time';
 import type { TargetRestoredJson } from '#services/api-types/target-restore';
 import { invalidJson } from '../../convert/codec.ts';
 import type { Reader } from '../../convert/reader.ts';

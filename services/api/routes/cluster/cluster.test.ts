@@ -4,8 +4,8 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
 import type { Registries } from '#machine/images/types';
+import { renderUnlockKey } from '#model/cluster/unlock-key';
 import { Node, NodeDescription, NodeVolume, Service, TaskState } from '#proto/gen/swarm';
-import { renderUnlockKey } from '#proto/model/unlock-key';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import {
   busybox,

@@ -1,8 +1,8 @@
 /** `/shoal/v1/stacks/{name}/deployments`: the records of a stack's deployments. */
 
+import { invalid } from '#model/base/validate';
+import { withOutcomes } from '#model/updates/outcome';
 import { ListDeploymentsRequest, type ListDeploymentsResponse } from '#proto/gen/swarm';
-import { withOutcomes } from '#proto/model/revision/outcome';
-import { invalid } from '#proto/model/validate/common';
 import { deploymentJson, deploymentStateOf } from '../../convert/deployment.ts';
 import { revisionJson, specJson } from '../../convert/history.ts';
 import { type Answer, empty } from '../../http/answer.ts';

@@ -1,13 +1,13 @@
 /** `/shoal/v1/routes`: the routes of all services, and the swarm's authority for them. */
 
+import { invalid } from '#model/base/validate';
+import { loginRouteOf } from '#model/edge/login-route';
+import { optionsOf, protectionSettings } from '#model/edge/options';
+import { routedHosts, routesOf } from '#model/edge/routes';
+import { type HostRoute, isCovered, routesOfHost, type WaitView } from '#model/edge/waits';
+import { settings } from '#model/settings/table';
+import { type Route, wildcardOver } from '#model/settings/types/route';
 import { ListServicesRequest, type RouteStatus, type ServiceSpec } from '#proto/gen/swarm';
-import { loginRouteOf } from '#proto/model/edge/login-route';
-import { optionsOf, protectionSettings } from '#proto/model/edge/options';
-import { type Route, wildcardOver } from '#proto/model/edge/route';
-import { routedHosts, routesOf } from '#proto/model/edge/routes';
-import { type HostRoute, isCovered, routesOfHost, type WaitView } from '#proto/model/edge/waits';
-import { settings } from '#proto/model/settings/table';
-import { invalid } from '#proto/model/validate/common';
 import type { RouteAuthorityJson } from '#services/api-types/edge';
 import type { Backend } from '../../backend.ts';
 import { issuerTexts, routesJson } from '../../convert/routes.ts';

@@ -2,6 +2,16 @@
 
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { lostProtectionWarnings, withProtectionsOf } from '#model/edge/named-routes';
+import { withAutoscaling } from '#model/scaling/replicas';
+import { requireRevision } from '#model/updates/history';
+import {
+  hasWorked,
+  outcomeText,
+  previousRevisionOf,
+  requireRollbackSpec,
+  withOutcomes,
+} from '#model/updates/outcome';
 import {
   ServiceRevisionOutcome as Outcome,
   type Service,
@@ -10,16 +20,6 @@ import {
   UpdateServiceRequest,
   UpdateServiceRequestRollback,
 } from '#proto/gen/swarm';
-import { lostProtectionWarnings, withProtectionsOf } from '#proto/model/edge/named-routes';
-import { requireRevision } from '#proto/model/revision/history';
-import {
-  hasWorked,
-  outcomeText,
-  previousRevisionOf,
-  requireRollbackSpec,
-  withOutcomes,
-} from '#proto/model/revision/outcome';
-import { withAutoscaling } from '#proto/model/scaling/replicas';
 import { markHeader, parseMark } from '#services/service-spec/deployment-mark';
 import { changesJson, problemJson, revisionJson, specJson } from '../../convert/history.ts';
 import { json } from '../../http/answer.ts';

@@ -6,6 +6,8 @@
  * A service that Traefik reaches on a network of its own is left out, unless a label names
  * `ingress`: Traefik would take any of the networks, and only published ports answer on this one.
  */
+
+import { ingressAddress } from '#model/network/ingress-address';
 import {
   EndpointVirtualIP,
   type Network,
@@ -15,7 +17,6 @@ import {
   type Service,
   type Task,
 } from '#proto/gen/swarm';
-import { ingressAddress } from '#proto/model/mesh/ingress-address';
 import type { Backend } from '../../backend.ts';
 import { localView } from './control.ts';
 

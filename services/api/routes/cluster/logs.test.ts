@@ -4,8 +4,8 @@ import { after, before, beforeEach, describe, test } from 'node:test';
 import { LogNode } from '#agent/logs/testing/log-node';
 import { must } from '#lib/assert';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
+import { stackLabel } from '#model/access/roles';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import { makeTask, managerId, webSpec, workerId } from '../../testing/objects.ts';
 

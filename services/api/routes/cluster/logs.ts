@@ -2,11 +2,11 @@
 
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { LogQuery } from '#machine/runtime/types';
+import { stackLabel } from '#model/access/roles';
+import { hasReadableLog, unreadableLogText } from '#model/logging/log-driver';
+import { maskOfTask } from '#model/secrets/mask';
 import type { LogSelection } from '#proto/gen/shoal';
 import { ListServicesRequestFilters, type Task } from '#proto/gen/swarm';
-import { stackLabel } from '#proto/model/access/roles';
-import { hasReadableLog, unreadableLogText } from '#proto/model/logging/log-driver';
-import { maskOfTask } from '#proto/model/secrets/mask';
 import {
   forgottenByName,
   forgottenOfService,

@@ -1,11 +1,11 @@
 /** `/shoal/v1/mounts/inspect`: asks nodes what the mounts of a deployment would find there. */
 import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
+import { hasRole } from '#model/access/roles';
+import { inspectedMountsMax } from '#model/base/limits';
+import { runsShoald } from '#model/levels/nodes';
 import type { InspectMountsRequest } from '#proto/gen/shoal';
 import { NodeStatusState } from '#proto/gen/swarm';
-import { hasRole } from '#proto/model/access/roles';
-import { runsShoald } from '#proto/model/levels/nodes';
-import { inspectedMountsMax } from '#proto/model/limits';
 import { seesVolume } from '../../access/confine/volumes.ts';
 import { nodeMountsJson } from '../../convert/node-mounts.ts';
 import { type Answer, json } from '../../http/answer.ts';

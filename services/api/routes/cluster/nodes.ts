@@ -2,6 +2,9 @@
 
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
+import { usedFeatures } from '#model/network/features';
+import { conditionsOf, silentAmong, summarize, unreadyNodes } from '#model/node/conditions';
+import { withPlainLabels } from '#model/settings/spelling';
 import {
   type ListNodesRequestFilters,
   type Node,
@@ -9,9 +12,6 @@ import {
   type NodeSpecMembership,
   Version,
 } from '#proto/gen/swarm';
-import { conditionsOf, silentAmong, summarize, unreadyNodes } from '#proto/model/node/conditions';
-import { usedFeatures } from '#proto/model/node/features';
-import { withPlainLabels } from '#proto/model/settings/spelling';
 import { membershipWords, nodeJson, nodeSpec, roleWords } from '../../convert/node.ts';
 import { type Answer, empty, json, jsonList } from '../../http/answer.ts';
 import type { Filters } from '../../http/filters.ts';

@@ -8,9 +8,9 @@
 import { explain, ShoalError } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import type { ExecRequest } from '#machine/containers/execs';
+import { taskName } from '#model/base/task-name';
+import { observedState } from '#model/base/task-state';
 import { CreateOneOffTaskRequest, OneOffVolumes, type Task, TaskState } from '#proto/gen/swarm';
-import { taskName } from '#proto/model/task-name';
-import { observedState } from '#proto/model/task-state';
 import type { OneOffEventJson } from '#services/api-types/tasks';
 import type { Reader } from '../../convert/reader.ts';
 import { type Answer, json, jsonLine, stream } from '../../http/answer.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { oldestLevel, ownLevel } from '#proto/model/levels/table';
+import { oldestLevel, ownLevel } from '#model/levels/table';
 import { Site } from '../../access/testing/site.ts';
 
 test('swarm update: an older leader → a newer setting is refused with the reason', async (t) => {

@@ -1,9 +1,9 @@
 /** Explains a setting that the leader's version does not know. */
 import { ShoalError } from '#lib/errors';
+import { lacks } from '#model/levels/nodes';
+import { versionBefore } from '#model/levels/table';
+import { settings } from '#model/settings/table';
 import { type ClusterSpec, NodeRole } from '#proto/gen/swarm';
-import { lacks } from '#proto/model/levels/nodes';
-import { versionBefore } from '#proto/model/levels/table';
-import { settings } from '#proto/model/settings/table';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Control, listNodes } from './control.ts';
 

@@ -9,6 +9,7 @@
 import { pause } from '#lib/clock';
 import { isShoalError, ShoalError } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
+import { portMax } from '#model/base/limits';
 import {
   type ConnectToTaskRequest,
   createConnectToTaskRequest,
@@ -16,7 +17,6 @@ import {
   createTaskBytes,
   type TaskBytes,
 } from '#proto/gen/shoal';
-import { portMax } from '#proto/model/limits';
 import type { Answer } from '../../http/answer.ts';
 import { probesByItself } from '../../http/client-watch.ts';
 import { frame, frameHead, multiplexedType } from '../../http/frames.ts';

@@ -6,6 +6,9 @@
 
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { lostProtectionWarnings } from '#model/edge/named-routes';
+import { openRelease } from '#model/release/release';
+import { settings } from '#model/settings/table';
 import {
   type ReleaseStatus,
   UpdateServiceRequestRollback as Rollback,
@@ -13,9 +16,6 @@ import {
   ReleaseStatusState as State,
   UpdateServiceRequest,
 } from '#proto/gen/swarm';
-import { lostProtectionWarnings } from '#proto/model/edge/named-routes';
-import { openRelease } from '#proto/model/release/release';
-import { settings } from '#proto/model/settings/table';
 import { releaseWithTokenJson } from '../../convert/release.ts';
 import { json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';

@@ -1,6 +1,21 @@
 /** Plans `route move`: new specs for the services that lose or get routes. Pure. */
 
 import { explain, ShoalError } from '#lib/errors';
+import { stackOf } from '#model/access/roles';
+import { portMax } from '#model/base/limits';
+import { routeWarnings } from '#model/checks/routes';
+import { optionsOf, protectionSettings } from '#model/edge/options';
+import { defaultPortOf } from '#model/edge/routes';
+import { readStored } from '#model/settings/read';
+import { type Labels, type Setting, settings } from '#model/settings/table';
+import {
+  parseRoute,
+  type Route,
+  routeKey,
+  sharedPort,
+  wildcardOver,
+} from '#model/settings/types/route';
+import { entriesOf } from '#model/settings/values';
 import {
   Annotations,
   type MoveRoutesRequest,
@@ -8,21 +23,6 @@ import {
   ServiceSpec,
   UpdateServiceRequest,
 } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { optionsOf, protectionSettings } from '#proto/model/edge/options';
-import {
-  parseRoute,
-  type Route,
-  routeKey,
-  sharedPort,
-  wildcardOver,
-} from '#proto/model/edge/route';
-import { defaultPortOf } from '#proto/model/edge/routes';
-import { portMax } from '#proto/model/limits';
-import { readStored } from '#proto/model/settings/read';
-import { type Labels, type Setting, settings } from '#proto/model/settings/table';
-import { entriesOf } from '#proto/model/settings/values';
-import { routeWarnings } from '#proto/model/validate/routes';
 import type { RouteMoveJson } from '#services/api-types/edge';
 import { withoutRoutes } from '#services/service-spec/route-labels';
 

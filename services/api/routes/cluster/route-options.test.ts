@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { must } from '#lib/assert';
+import { ownLevel } from '#model/levels/table';
+import type { Labels } from '#model/settings/table';
 import { NodeDescription, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import type { Labels } from '#proto/model/settings/table';
 import { named, Site, serviceOf, type Visitor } from '../../access/testing/site.ts';
 import type { FakeBackend } from '../../testing/fake-backend.ts';
 import type { Loose } from '../../testing/harness.ts';

@@ -2,12 +2,12 @@
 import { isShoalError } from '#lib/errors';
 import { loginWarnings } from '#lib/git/registry-logins';
 import { decodeLoosely } from '#lib/text/text-file';
+import { optionsOf } from '#model/edge/options';
+import { usersWarnings } from '#model/edge/users';
+import { stacksUsing } from '#model/git/followed';
+import { checkSecretEnv } from '#model/secrets/check';
+import { secretNamed } from '#model/secrets/named';
 import type { Secret, SecretSpec, ServiceSpec } from '#proto/gen/swarm';
-import { optionsOf } from '#proto/model/edge/options';
-import { usersWarnings } from '#proto/model/edge/users';
-import { stacksUsing } from '#proto/model/git/followed';
-import { checkSecretEnv } from '#proto/model/secrets/check';
-import { secretNamed } from '#proto/model/secrets/named';
 import { mayUse } from '../../access/confine/service-spec.ts';
 import type { RouteDeps } from '../deps.ts';
 import { localView } from './control.ts';

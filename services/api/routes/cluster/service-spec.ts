@@ -4,6 +4,8 @@
  */
 
 import { isShoalError, ShoalError } from '#lib/errors';
+import { stackOf } from '#model/access/roles';
+import { hasRoutes } from '#model/edge/routes';
 import {
   ContainerSpecPullOptions,
   type NetworkAttachmentConfig,
@@ -12,8 +14,6 @@ import {
   type Service,
   type ServiceSpec,
 } from '#proto/gen/swarm';
-import { stackOf } from '#proto/model/access/roles';
-import { hasRoutes } from '#proto/model/edge/routes';
 import { isSameService } from '#services/service-spec/compare';
 import { chooseRoutePorts } from '#services/service-spec/route-ports';
 import { specJson } from '../../convert/history.ts';

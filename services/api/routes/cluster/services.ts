@@ -5,6 +5,15 @@
 
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { hasRole } from '#model/access/roles';
+import { splitWarnings } from '#model/checks/split-volumes';
+import { overlapWarnings, serviceWarnings } from '#model/checks/warnings';
+import { keepsRoute, lostProtectionWarnings } from '#model/edge/named-routes';
+import { openProblems } from '#model/problems/open';
+import { serviceModeOf } from '#model/service/defaults';
+import { withPlainSettings } from '#model/settings/spelling';
+import { standingConsents } from '#model/updates/discard-consent';
+import { droppedKeptWarnings } from '#model/volumes/kept';
 import {
   CreateServiceRequest,
   ListServicesRequestFilters,
@@ -14,15 +23,6 @@ import {
   UpdateServiceRequest,
   Version,
 } from '#proto/gen/swarm';
-import { hasRole } from '#proto/model/access/roles';
-import { keepsRoute, lostProtectionWarnings } from '#proto/model/edge/named-routes';
-import { openProblems } from '#proto/model/problems';
-import { withPlainSettings } from '#proto/model/settings/spelling';
-import { serviceModeOf } from '#proto/model/spec-defaults';
-import { overlapWarnings, serviceWarnings } from '#proto/model/validate/warnings';
-import { standingConsents } from '#proto/model/volumes/discard-consent';
-import { droppedKeptWarnings } from '#proto/model/volumes/kept';
-import { splitWarnings } from '#proto/model/volumes/split';
 import { markHeader, parseMark } from '#services/service-spec/deployment-mark';
 import { serviceForDocker, statusForDocker } from '../../convert/docker-view.ts';
 import { followWarnings } from '../../convert/follow.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
+import { timestampOfMs } from '#model/base/time';
+import { problemRecords } from '#model/problems/open';
 import { LossEffect, LossEffectOutcome, Node, Problem, ProblemSeverity } from '#proto/gen/swarm';
-import { problemRecords } from '#proto/model/problems';
-import { timestampOfMs } from '#proto/model/time';
 import type { ForecastJson, StatusJson } from '#services/api-types/status';
 import { type Outcome, shoal } from '#services/cli/testing/shoal';
 import { Site } from '../../access/testing/site.ts';

@@ -1,7 +1,7 @@
 /** `/shoal/v1/status`: the problems of the swarm, advice, and how much runs. */
 import { isShoalError, ShoalError } from '#lib/errors';
+import { openProblems } from '#model/problems/open';
 import { GetStatusResponse, Problem, ProblemSeverity } from '#proto/gen/swarm';
-import { openProblems } from '#proto/model/problems';
 import { forecastsFor, ownProblems } from '../../access/confine/problems.ts';
 import { forecastJson, statusJson } from '../../convert/problem.ts';
 import { type Answer, json } from '../../http/answer.ts';

@@ -1,9 +1,9 @@
 /** A client that has read a spec with masks sends them back with its next update. */
 import { ShoalError } from '#lib/errors';
+import { deepEqual } from '#model/base/equal';
+import { driverOptionsOf } from '#model/volumes/mounts';
+import { isMasked, passwordMask, withoutPasswords } from '#model/volumes/passwords';
 import type { Mount, Service, ServiceSpec } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { driverOptionsOf } from '#proto/model/volumes/mounts';
-import { isMasked, passwordMask, withoutPasswords } from '#proto/model/volumes/passwords';
 
 /** With any other change of the driver or its options, the password could go to another server. */
 function restored(mount: Mount, stored: readonly Mount[]): Mount {

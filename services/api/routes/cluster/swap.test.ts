@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { must } from '#lib/assert';
+import { ownLevel } from '#model/levels/table';
 import { NodeDescription } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
 import { Harness, type Loose, type Reply } from '../../testing/harness.ts';
 import { managerId, webSpec, workerId } from '../../testing/objects.ts';
 

@@ -1,12 +1,7 @@
 /** The swap settings of a service, which API 1.52 has added: what clients may send, and warnings. */
 import { ShoalError } from '#lib/errors';
+import { hasSwapSettings, isTooOldForSwap, swapBytesOf, swappinessOf } from '#model/node/swap';
 import { type Node, ResourceRequirements, type Service, type ServiceSpec } from '#proto/gen/swarm';
-import {
-  hasSwapSettings,
-  isTooOldForSwap,
-  swapBytesOf,
-  swappinessOf,
-} from '#proto/model/node/swap';
 import type { Backend } from '../../backend.ts';
 import type { ApiRequest } from '../../http/request.ts';
 

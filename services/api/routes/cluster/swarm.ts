@@ -1,10 +1,10 @@
 /** `/swarm`: creates, joins, leaves and configures the cluster. */
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { deepEqual } from '#model/base/equal';
+import { parseUnlockKey, renderUnlockKey } from '#model/cluster/unlock-key';
+import { allowedBy } from '#model/host-access/policy';
 import { type Cluster, ClusterSpec, KeyRotation, Version } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
-import { allowedBy } from '#proto/model/host-access/policy';
-import { parseUnlockKey, renderUnlockKey } from '#proto/model/unlock-key';
 import { mergeClusterSpec, swarmJson } from '../../convert/cluster.ts';
 import { availabilityWords } from '../../convert/node.ts';
 import type { Reader } from '../../convert/reader.ts';

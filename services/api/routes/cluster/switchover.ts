@@ -1,6 +1,6 @@
 /** `/shoal/v1/services/{id}/switchover`: makes a database elect another primary. */
 
-import { primaryIdOf } from '#proto/model/primary';
+import { primaryIdOf } from '#model/probes/primary';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';

@@ -2,7 +2,7 @@
 import { ShoalError } from '#lib/errors';
 import { tryParseJson } from '#lib/objects';
 import { readAtMost } from '#lib/read-at-most';
-import { portMax } from '#proto/model/limits';
+import { portMax } from '#model/base/limits';
 import type { TakeoverRequest } from '../../backend.ts';
 import { invalidJson } from '../../convert/codec.ts';
 import { type Reader, readerOf } from '../../convert/reader.ts';

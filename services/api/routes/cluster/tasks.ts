@@ -2,11 +2,11 @@
 
 import { ShoalError } from '#lib/errors';
 import { mapInBatches } from '#lib/slices';
+import { correctedCreations } from '#model/base/creation-order';
+import { deepEqual } from '#model/base/equal';
+import { parseTaskState } from '#model/base/task-state';
+import { timestampOfMs } from '#model/base/time';
 import { ListTasksRequestFilters, type Service, type Task, TaskState } from '#proto/gen/swarm';
-import { correctedCreations } from '#proto/model/clocks/creation-order';
-import { deepEqual } from '#proto/model/equal';
-import { parseTaskState } from '#proto/model/task-state';
-import { timestampOfMs } from '#proto/model/time';
 import {
   desiredStateForDocker,
   placeholderAmong,

@@ -5,9 +5,9 @@ import { must } from '#lib/assert';
 import { adviceOf } from '#manager/health/problems/advice';
 import { judgeUnasked } from '#manager/health/problems/unasked';
 import { applyStep } from '#manager/tasks/orchestrator/apply';
+import { listedMs } from '#manager/tasks/orchestrator/unasked-losses';
 import { rolledBack } from '#manager/tasks/orchestrator/update/status';
 import { ContainerStatus, Task, TaskStatus } from '#proto/gen/swarm';
-import { listedMs } from '#proto/model/findings/unasked';
 import { ownUserAgent } from '#services/client/api';
 import { Harness } from '../../testing/harness.ts';
 

@@ -4,9 +4,9 @@ import { sum } from '#lib/collections';
 import { isShoalError } from '#lib/errors';
 import { mapInBatches } from '#lib/slices';
 import { msPerSecond } from '#lib/time-units';
+import { stepMs, stepOf, stepsPerDay } from '#model/node/usage-history';
 import type { ReadUsageHistoryRequest, ReadUsageHistoryResponse } from '#proto/gen/shoal';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
-import { stepMs, stepOf, stepsPerDay } from '#proto/model/usage-history';
 import type {
   MissingUsageJson,
   NodeUsageJson,

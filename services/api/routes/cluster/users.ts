@@ -3,14 +3,14 @@
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { printable } from '#lib/text/printable';
+import { rfc3339, timestampOfMs } from '#model/base/time';
+import { localActor } from '#model/events/actor';
 import {
   type IssuedUserResponse,
   type ListUsersResponse,
   type User,
   UserSpec,
 } from '#proto/gen/swarm';
-import { localActor } from '#proto/model/events/actor';
-import { rfc3339, timestampOfMs } from '#proto/model/time';
 import type { Reader } from '../../convert/reader.ts';
 import { ruleFields, ruleJson, updatedJson } from '../../convert/trust.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';

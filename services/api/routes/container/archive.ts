@@ -5,7 +5,7 @@
 
 import type { FileAccess, PathStat } from '#machine/containers/container-files';
 import type { FileChange } from '#machine/runtime/types';
-import { pathBytesMax } from '#proto/model/limits';
+import { pathBytesMax } from '#model/base/limits';
 import { type Answer, empty, fileStream, json } from '../../http/answer.ts';
 import { HttpError } from '../../http/http-error.ts';
 import type { ApiRequest } from '../../http/request.ts';

@@ -3,7 +3,7 @@
 import { ShoalError } from '#lib/errors';
 import type { ImageInfo } from '#machine/images/types';
 import type { ContainerInfo } from '#machine/runtime/types';
-import { taskIdLabel } from '#proto/model/task-name';
+import { taskIdLabel } from '#model/base/task-name';
 import type { AgentStatus } from '../../backend.ts';
 import { exposedPortsOf, stateOf } from '../../convert/container.ts';
 import { mountsJson } from '../../convert/container-mounts.ts';

@@ -3,7 +3,7 @@
 import { ShoalError } from '#lib/errors';
 import { isObject } from '#lib/objects';
 import type { LogLine, LogQuery } from '#machine/runtime/types';
-import { hasReadableLog, noLogDriver, unreadableLogText } from '#proto/model/logging/log-driver';
+import { hasReadableLog, noLogDriver, unreadableLogText } from '#model/logging/log-driver';
 import type { Backend } from '../../backend.ts';
 import { type Answer, stream } from '../../http/answer.ts';
 import { multiplexedType, rawType } from '../../http/frames.ts';

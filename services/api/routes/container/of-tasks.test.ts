@@ -3,6 +3,7 @@ import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import type { ContainerState } from '#machine/runtime/types';
+import { taskIdLabel } from '#model/base/task-name';
 import {
   Annotations,
   RestartPolicyRestartCondition as Condition,
@@ -13,7 +14,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { taskIdLabel } from '#proto/model/task-name';
 import { Harness } from '../../testing/harness.ts';
 import { makeContainer } from '../../testing/objects.ts';
 

@@ -2,9 +2,9 @@
 import { ShoalError } from '#lib/errors';
 import { poll } from '#lib/poll';
 import type { ContainerInfo } from '#machine/runtime/types';
+import { isTerminal, isWanted, observedState } from '#model/base/task-state';
+import { restartPolicyOf, stopGraceMs } from '#model/service/defaults';
 import { RestartPolicyRestartCondition, type Task, TaskState } from '#proto/gen/swarm';
-import { restartPolicyOf, stopGraceMs } from '#proto/model/spec-defaults';
-import { isTerminal, isWanted, observedState } from '#proto/model/task-state';
 import { taskOf } from '../../access/confine/backend.ts';
 import type { Backend } from '../../backend.ts';
 import { HttpError } from '../../http/http-error.ts';

@@ -3,8 +3,8 @@ import type { Clock, Timer } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
+import { deepEqual } from '#model/base/equal';
 import type { UserSpec } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
 import type { Backend } from '../../backend.ts';
 
 /** Enough for a script that deploys all its stacks at once. */

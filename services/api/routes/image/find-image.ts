@@ -5,7 +5,7 @@ import { fullName, isTagged, repositoryOf } from '#machine/images/match';
 import { platformOf } from '#machine/images/registry-client/manifest';
 import { isImageFor, parsePlatform, platformText } from '#machine/images/registry-client/platform';
 import type { DamagedImage, ImageInfo } from '#machine/images/types';
-import { imageReferenceText } from '#proto/model/image-reference';
+import { imageReferenceText } from '#model/base/image-reference';
 import type { Backend } from '../../backend.ts';
 import { damageText, groupImages, imageReferenceOf, type NamedImage } from '../../convert/image.ts';
 import type { ApiRequest } from '../../http/request.ts';

@@ -4,7 +4,7 @@ import { Budget } from '#lib/budget';
 import { flatMapInTurns } from '#lib/slices';
 import { linearPattern, type Matches, patternLimits } from '#lib/text/linear-pattern';
 import type { ImageInfo } from '#machine/images/types';
-import { parseRfc3339 } from '#proto/model/time';
+import { parseRfc3339 } from '#model/base/time';
 import { fullImageName, type NamedImage } from '../../convert/image.ts';
 import type { Filters } from '../../http/filters.ts';
 import { parseUntil } from '../../http/times.ts';

@@ -2,8 +2,8 @@
 
 import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { accessDenied } from '#machine/images/registry-client/transport/failure';
-import { parseImageReference } from '#proto/model/image-reference';
-import { isRefusedAs } from '#proto/model/reasons/refusals';
+import { parseImageReference } from '#model/base/image-reference';
+import { isRefusedAs } from '#model/reasons/refusals';
 import { fullImageName, shortImageName } from '../../convert/image.ts';
 import { type Answer, jsonLine } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';

@@ -3,7 +3,7 @@
 import { ShoalError } from '#lib/errors';
 import { repositoryOf } from '#machine/images/match';
 import type { ImageInfo } from '#machine/images/types';
-import { parseImageReference } from '#proto/model/image-reference';
+import { parseImageReference } from '#model/base/image-reference';
 import { fullImageName, shortImageName } from '../../convert/image.ts';
 import { type Answer, jsonLine } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { rememberedTags, tagKeyOf } from '#model/images/remembered-tags';
 import { ImageTag } from '#proto/gen/swarm';
-import { rememberedTags, tagKeyOf } from '#proto/model/images/remembered-tags';
 import { Harness } from '../../testing/harness.ts';
 import { makeImage } from '../../testing/objects.ts';
 

@@ -1,8 +1,8 @@
 /** Lets `docker rmi` on a manager take account of the tags that the swarm remembers. */
 import { isTagged } from '#machine/images/match';
 import type { ImageInfo } from '#machine/images/types';
+import { fullImageName, rememberedTags } from '#model/images/remembered-tags';
 import type { ImageTag } from '#proto/gen/swarm';
-import { fullImageName, rememberedTags } from '#proto/model/images/remembered-tags';
 import type { Backend } from '../../backend.ts';
 import { shortImageName } from '../../convert/image.ts';
 import { HttpError } from '../../http/http-error.ts';

@@ -3,9 +3,9 @@
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
 import { withPrefixes } from '#machine/network/bridge/endpoints';
 import type { BridgeNetwork } from '#machine/network/bridge/types';
+import { taskIdLabel } from '#model/base/task-name';
+import { hardwareAddress } from '#model/network/network';
 import type { Network } from '#proto/gen/swarm';
-import { hardwareAddress } from '#proto/model/network';
-import { taskIdLabel } from '#proto/model/task-name';
 import type { AgentStatus, Backend } from '../../backend.ts';
 import { endpointId, isOnNodeNetwork, localNetworkOf } from '../../convert/container-network.ts';
 import type { LocalNetworkJson } from './local.ts';

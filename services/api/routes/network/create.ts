@@ -3,10 +3,10 @@
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { nameTaken } from '#machine/network/bridge/new-network';
+import { networkWarnings } from '#model/checks/warnings';
+import { nodeClashes, overlayClaims } from '#model/network/claims';
+import { macvlanDriver, networkName, overlayDriver } from '#model/network/network';
 import { Driver, IPAMConfigAddressFamily, type NetworkSpec } from '#proto/gen/swarm';
-import { macvlanDriver, networkName, overlayDriver } from '#proto/model/network';
-import { nodeClashes, overlayClaims } from '#proto/model/node/claims';
-import { networkWarnings } from '#proto/model/validate/warnings';
 import { type Reader, readerOf } from '../../convert/reader.ts';
 import { networkSpec } from '../../convert/spec/network-spec.ts';
 import { type Answer, json } from '../../http/answer.ts';

@@ -4,14 +4,14 @@ import { within } from '#lib/clock';
 import { ShoalError, unlessCode } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import type { BridgeNetwork } from '#machine/network/bridge/types';
+import { isPredefined, networkName } from '#model/network/network';
+import { refusedAs } from '#model/reasons/refusals';
 import {
   GetNetworkRequest,
   ListNetworksRequest,
   ListNetworksRequestFilters,
   type Network,
 } from '#proto/gen/swarm';
-import { isPredefined, networkName } from '#proto/model/network';
-import { refusedAs } from '#proto/model/reasons/refusals';
 import type { Backend } from '../../backend.ts';
 import { bridgeNetworkJson, type NetworkJson, networkJson } from '../../convert/network.ts';
 import type { ApiRequest } from '../../http/request.ts';

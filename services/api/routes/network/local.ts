@@ -2,8 +2,8 @@
 import { sha256Hex } from '#lib/sha256';
 import { builtInDefaults, type NodeDefaults } from '#machine/containers/defaults';
 import { hostIpOption, iccOption } from '#machine/network/bridge/options';
-import { mtuOption } from '#proto/model/network';
-import { rfc3339, timestampOfMs } from '#proto/model/time';
+import { rfc3339, timestampOfMs } from '#model/base/time';
+import { mtuOption } from '#model/network/network';
 import type { Backend } from '../../backend.ts';
 import { localNetworkJson } from '../../convert/network.ts';
 

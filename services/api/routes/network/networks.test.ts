@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { predefinedLabel } from '#model/network/network';
 import {
   Annotations,
   Driver,
@@ -11,7 +12,6 @@ import {
   Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { predefinedLabel } from '#proto/model/network';
 import { parseUntil } from '../../http/times.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import { makeContainer, makeTask, managerId, webSpec } from '../../testing/objects.ts';

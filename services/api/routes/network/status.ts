@@ -1,8 +1,8 @@
 /** `Status` in the details of a network: how many addresses of each subnet are in use. */
 import { type IpBlock, ipBlockHas, ipBlockSize, parseIp, parseIpBlock } from '#lib/ip/ip-block';
 import type { ReadTx } from '#manager/state/store/types';
+import { isTerminal, observedState } from '#model/base/task-state';
 import type { IPAMConfig } from '#proto/gen/swarm';
-import { isTerminal, observedState } from '#proto/model/task-state';
 
 type Pool = Pick<IPAMConfig, 'subnet'> &
   Partial<Pick<IPAMConfig, 'range' | 'gateway' | 'reserved'>>;

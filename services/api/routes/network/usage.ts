@@ -2,6 +2,10 @@
  * Finds the users of a swarm network: services that name it in their spec, and tasks that have not
  * ended. `docker network inspect` shows them, and prune keeps the networks that have any.
  */
+
+import { taskName } from '#model/base/task-name';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { attachmentsOf } from '#model/network/network';
 import {
   ListServicesRequest,
   type Network,
@@ -10,9 +14,6 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { attachmentsOf } from '#proto/model/network';
-import { taskName } from '#proto/model/task-name';
-import { isTerminal, observedState } from '#proto/model/task-state';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Control, callOptions, listNodes, listTasks } from '../cluster/control.ts';
 

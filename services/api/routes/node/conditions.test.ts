@@ -4,6 +4,8 @@ import { must } from '#lib/assert';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { FakeDisk } from '#machine/conditions/testing/fake-disk';
 import { setDown } from '#manager/nodes/dispatcher/node-writes';
+import { describeLacks } from '#model/node/conditions';
+import { missingFeature, silentTunnel } from '#model/reasons/lacks';
 import {
   Annotations,
   EndpointSpec,
@@ -16,8 +18,6 @@ import {
   Service,
   ServiceSpec,
 } from '#proto/gen/swarm';
-import { describeLacks } from '#proto/model/node/conditions';
-import { missingFeature, silentTunnel } from '#proto/model/reasons/lacks';
 import { empty } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { Harness, type Loose } from '../../testing/harness.ts';

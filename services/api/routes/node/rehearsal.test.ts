@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { ownLevel } from '#model/levels/table';
+import { putRebuild } from '#model/rebuild/record';
+import { inwardRoutes, outwardRoutes } from '#model/rebuild/rehearsal-routes';
 import { NodeDescription, Rebuild, RebuildPhase } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { putRebuild } from '#proto/model/rebuild';
-import { inwardRoutes, outwardRoutes } from '#proto/model/rehearsal/routes';
 import { shoal } from '#services/cli/testing/shoal';
 import { Site } from '../../access/testing/site.ts';
 import { routeTable } from '../table.ts';

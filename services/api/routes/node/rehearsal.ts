@@ -1,6 +1,6 @@
 /** Closes the routes with which a node of a rehearsal would act outside its swarm. */
-import { rehearsalRefusal } from '#proto/model/rehearsal/refusal';
-import { outwardActOf } from '#proto/model/rehearsal/routes';
+import { rehearsalRefusal } from '#model/rebuild/refusal';
+import { outwardActOf } from '#model/rebuild/rehearsal-routes';
 import type { Routes } from '../deps.ts';
 
 export function closedInRehearsal(routes: Routes): Routes {

@@ -2,7 +2,7 @@
  * Routes that every node answers at once, whatever the state of the cluster: ping, version, info.
  */
 import { explain } from '#lib/errors';
-import { rfc3339, timestampOfMs } from '#proto/model/time';
+import { rfc3339, timestampOfMs } from '#model/base/time';
 import { infoJson, type RuntimeInfo, swarmInfoJson, versionJson } from '../../convert/info.ts';
 import { type Answer, json, plainText } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';

@@ -3,6 +3,12 @@
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
 import { inUseRefusal, type VolumeArchives } from '#machine/volumes/volume-archives';
+import { taskName } from '#model/base/task-name';
+import { isRunning } from '#model/base/task-state';
+import { lacks } from '#model/levels/nodes';
+import { hostnameOf } from '#model/node/basics';
+import { reportedVolume } from '#model/volumes/report';
+import { mountedNames } from '#model/volumes/users';
 import {
   type AgentService,
   createBackupVolumeRequest,
@@ -10,12 +16,6 @@ import {
   createRestoreVolumeRequest,
 } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
-import { lacks } from '#proto/model/levels/nodes';
-import { hostnameOf } from '#proto/model/node/basics';
-import { taskName } from '#proto/model/task-name';
-import { isRunning } from '#proto/model/task-state';
-import { reportedVolume } from '#proto/model/volumes/report';
-import { mountedNames } from '#proto/model/volumes/users';
 import type { VolumeJson } from '#services/api-types/node';
 import { seesVolume } from '../../access/confine/volumes.ts';
 import { type Answer, empty, fileStream, json } from '../../http/answer.ts';

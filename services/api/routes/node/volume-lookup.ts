@@ -1,10 +1,10 @@
 /** Finds the node of the volume that a request names. It never chooses between several. */
 import { isShoalError, ShoalError } from '#lib/errors';
+import { isDockerEngine, supports } from '#model/levels/nodes';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { BlockedVolumes } from '#model/volumes/blocked';
+import { reportedVolume } from '#model/volumes/report';
 import type { Node } from '#proto/gen/swarm';
-import { isDockerEngine, supports } from '#proto/model/levels/nodes';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { BlockedVolumes } from '#proto/model/volumes/holds';
-import { reportedVolume } from '#proto/model/volumes/report';
 import { seesVolume } from '../../access/confine/volumes.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { localView } from '../cluster/control.ts';

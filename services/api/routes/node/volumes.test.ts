@@ -4,6 +4,7 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { PluginNode, remote } from '#machine/volumes/plugins/testing/plugin-node';
+import { taskIdLabel } from '#model/base/task-name';
 import {
   createContainerSpec,
   createMount,
@@ -12,7 +13,6 @@ import {
   MountType,
   TaskState,
 } from '#proto/gen/swarm';
-import { taskIdLabel } from '#proto/model/task-name';
 import { Harness, type Loose } from '../../testing/harness.ts';
 import { fillRuntime } from '../../testing/objects.ts';
 import { filters } from '../../testing/reading.ts';

@@ -10,9 +10,9 @@ import {
 } from '#machine/volumes/plugins/requests';
 import { setAsideLabel } from '#machine/volumes/records';
 import { containersWith } from '#machine/volumes/volume-users';
-import { refuseUnknownLabels } from '#proto/model/settings/validate';
-import { refusalOf } from '#proto/model/validate/common';
-import { anonymousLabel } from '#proto/model/volumes/report';
+import { refusalOf } from '#model/base/validate';
+import { refuseUnknownLabels } from '#model/settings/validate';
+import { anonymousLabel } from '#model/volumes/report';
 import type { Backend, VolumeInfo } from '../../backend.ts';
 import { textMap } from '../../convert/values.ts';
 import { emitPrune } from '../../events/prune-event.ts';

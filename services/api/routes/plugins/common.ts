@@ -5,8 +5,8 @@ import type { Plugins, PolicyCheck } from '#machine/plugins/plugins';
 import type { Privilege } from '#machine/plugins/privileges';
 import { type PluginSettings, settingsOf } from '#machine/plugins/settings';
 import type { PluginRecord } from '#machine/plugins/types';
-import { allowedBy, policyObjection } from '#proto/model/host-access/policy';
-import { type Permission, permissions } from '#proto/model/settings/table';
+import { allowedBy, policyObjection } from '#model/host-access/policy';
+import { type Permission, permissions } from '#model/settings/table';
 import type { Backend } from '../../backend.ts';
 import type { RouteDeps } from '../deps.ts';
 

@@ -4,7 +4,7 @@ import { nameOfRemote, pluginName } from '#machine/plugins/names';
 import type { PullRequest } from '#machine/plugins/plugins';
 import type { Grant } from '#machine/plugins/privileges';
 import type { PluginRecord } from '#machine/plugins/types';
-import { parseImageReference } from '#proto/model/image-reference';
+import { parseImageReference } from '#model/base/image-reference';
 import { Reader } from '../../convert/reader.ts';
 import { type Answer, json, jsonLine } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { accessOf } from '#manager/sources/git/access';
-import { followedStacks } from '#proto/model/git/followed';
-import { gitLimits } from '#proto/model/git/limits';
+import { followedStacks } from '#model/git/followed';
+import { gitLimits } from '#model/git/limits';
 import { LoginSite } from '../../access/testing/login-site.ts';
 import type { Loose } from '../../testing/harness.ts';
 

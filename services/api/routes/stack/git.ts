@@ -1,7 +1,7 @@
 /** The routes for stacks that follow a Git repository. */
 import { ShoalError } from '#lib/errors';
+import { rfc3339 } from '#model/base/time';
 import { type FollowedStack, GitSpec, GitStatus } from '#proto/gen/swarm';
-import { rfc3339 } from '#proto/model/time';
 import { type Answer, empty, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { callOptions } from '../cluster/control.ts';

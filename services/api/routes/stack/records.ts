@@ -1,5 +1,5 @@
 /** The routes that know a deployment by its id: its early phases, its log and its cancellation. */
-import { invalid } from '#proto/model/validate/common';
+import { invalid } from '#model/base/validate';
 import { deploymentJson, deploymentPhaseOf, deploymentStateOf } from '../../convert/deployment.ts';
 import { textMap } from '../../convert/values.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import type { Agent } from 'node:https';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import { claimHeader } from '#proto/model/events/actor';
-import { leaseMs } from '#proto/model/revision/deployment';
+import { claimHeader } from '#model/events/actor';
+import { leaseMs } from '#model/updates/deployment';
 import { markHeader } from '#services/service-spec/deployment-mark';
 import { Site, serviceOf, type Visitor } from '../../access/testing/site.ts';
 import type { Loose } from '../../testing/harness.ts';

@@ -4,8 +4,8 @@ import { after, before, describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { damaged } from '#lib/restic/damage';
 import { repositoryAt } from '#lib/restic/testing/fixtures';
+import { putTarget } from '#model/backups/targets';
 import { Backup, BackupTarget, BackupTargetSpec } from '#proto/gen/swarm';
-import { putTarget } from '#proto/model/backups/targets';
 import { Site } from '../../access/testing/site.ts';
 import type { Control } from '../cluster/control.ts';
 

@@ -1,8 +1,9 @@
 /** `/shoal/v1/backups`: lists, makes and restores the backups in the targets. */
+
+import { parseRfc3339 } from '#model/base/time';
+import { requireOfManagers } from '#model/checks/levels/managers';
 import type { Timestamp } from '#proto/gen/google';
 import { ListBackupsRequest, RestoreBackupRequest, RunBackupRequest } from '#proto/gen/swarm';
-import { requireOfManagers } from '#proto/model/levels/managers';
-import { parseRfc3339 } from '#proto/model/time';
 import type { BackupRunJson, BackupsJson } from '#services/api-types/storage';
 import { invalidJson } from '../../convert/codec.ts';
 import type { Reader } from '../../convert/reader.ts';

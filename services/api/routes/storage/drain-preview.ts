@@ -1,11 +1,11 @@
 /** Finds the files that a drain would leave behind. It asks the node, whose last report may be old. */
 import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
+import type { Finding } from '#model/base/finding';
+import { lacks } from '#model/levels/nodes';
+import { anonymousPathsIn, writtenPathsIn } from '#model/volumes/anonymous';
+import { asDrained, endingTasks, leftFiles } from '#model/volumes/left-files';
 import { type Node, NodeRole, type Service, type Task } from '#proto/gen/swarm';
-import type { Finding } from '#proto/model/findings/finding';
-import { lacks } from '#proto/model/levels/nodes';
-import { anonymousPathsIn, writtenPathsIn } from '#proto/model/volumes/anonymous';
-import { asDrained, endingTasks, leftFiles } from '#proto/model/volumes/left-files';
 import type { ApiRequest } from '../../http/request.ts';
 import type { RouteDeps } from '../deps.ts';
 

@@ -2,6 +2,9 @@
 
 import { must } from '#lib/assert';
 import { isShoalError, ShoalError } from '#lib/errors';
+import type { Finding } from '#model/base/finding';
+import { refusedAs } from '#model/reasons/refusals';
+import { settings } from '#model/settings/table';
 import {
   Annotations,
   MoveVolumeRequest,
@@ -9,9 +12,6 @@ import {
   NodeSpecAvailability,
   type VolumeOperationStatus,
 } from '#proto/gen/swarm';
-import type { Finding } from '#proto/model/findings/finding';
-import { refusedAs } from '#proto/model/reasons/refusals';
-import { settings } from '#proto/model/settings/table';
 import { drainJson, operationJson } from '../../convert/volume-operations.ts';
 import { type Answer, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';

@@ -1,4 +1,12 @@
 /** Finds the replicas that use the volumes of an operation, so that a client can wait for them. */
+
+import { hasFailed, isActive, observedState, taskStateText } from '#model/base/task-state';
+import { msOfTimestamp } from '#model/base/time';
+import { isUnready, readyTimeoutMsOf } from '#model/probes/ready';
+import { reasonOf } from '#model/reasons/task';
+import type { ResourceView } from '#model/stored/stored-kind';
+import { volumeNamesOf } from '#model/volumes/operations';
+import { replicaVolumes } from '#model/volumes/replica-volumes';
 import {
   ListServicesRequestFilters,
   type ReplicaVolumes,
@@ -7,13 +15,6 @@ import {
   TaskState,
   type VolumeOperation,
 } from '#proto/gen/swarm';
-import { isUnready, readyTimeoutMsOf } from '#proto/model/ready';
-import { reasonOf } from '#proto/model/reasons/task';
-import type { ResourceView } from '#proto/model/stored/stored-kind';
-import { hasFailed, isActive, observedState, taskStateText } from '#proto/model/task-state';
-import { msOfTimestamp } from '#proto/model/time';
-import { volumeNamesOf } from '#proto/model/volumes/operations';
-import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 import { ifSet } from '../../convert/meta.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type Control, callOptions, listTasks } from '../cluster/control.ts';

@@ -4,6 +4,8 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { noRepository } from '#lib/restic/problems';
 import { repositoryAt } from '#lib/restic/testing/fixtures';
+import { timestampOfMs } from '#model/base/time';
+import { replicaVolumes, replicaVolumesKey } from '#model/volumes/replica-volumes';
 import {
   Backup,
   BackupTarget,
@@ -23,8 +25,6 @@ import {
   VolumeOperationStatus,
   VolumePlace,
 } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
-import { replicaVolumes, replicaVolumesKey } from '#proto/model/volumes/replica-volumes';
 import { Site, serviceOf, type Visitor } from '../../access/testing/site.ts';
 import type { Loose } from '../../testing/harness.ts';
 import { managerId, workerId } from '../../testing/objects.ts';

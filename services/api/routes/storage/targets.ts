@@ -1,8 +1,8 @@
 /** `/shoal/v1/backup-targets`: the restic repositories of the swarm. */
 import { plainCronForm } from '#lib/cron/plain-form';
 import { ShoalError } from '#lib/errors';
+import { retention } from '#model/settings/types/retention';
 import { type BackupTargetResponse, BackupTargetSpec, TargetCheck } from '#proto/gen/swarm';
-import { retention } from '#proto/model/backups/retention';
 import type { BackupTargetJson, SavedTargetJson } from '#services/api-types/storage';
 import type { Reader } from '../../convert/reader.ts';
 import { targetJson } from '../../convert/storage.ts';

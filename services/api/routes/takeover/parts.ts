@@ -1,8 +1,8 @@
 /** Checks Docker's converted state, and cuts it into parts that fit into a call to the leader. */
 import { messageOf, ShoalError } from '#lib/errors';
+import { referencesOf, withDockerFacts } from '#model/takeover/records';
+import { replicaVolumes } from '#model/volumes/replica-volumes';
 import { StoreSnapshot, TakeoverPart } from '#proto/gen/swarm';
-import { referencesOf, withDockerFacts } from '#proto/model/takeover';
-import { replicaVolumes } from '#proto/model/volumes/replica-volumes';
 
 /** A call may have 4 MiB, and the last object of a part may add a log entry's 1.5 MiB. */
 const partBytes = 512 * 1024;

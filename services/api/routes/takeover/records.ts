@@ -5,6 +5,7 @@ import { ShoalError } from '#lib/errors';
 import { isObject } from '#lib/objects';
 import { readAtMost } from '#lib/read-at-most';
 import { type JsonLimits, parseNestedJson } from '#lib/text/nested-json';
+import { groupPlacesMax, validateGroup } from '#model/takeover/records';
 import {
   type StoreSnapshot,
   Takeover,
@@ -13,7 +14,6 @@ import {
   type TakeoverPlace,
   type TakeoverResult,
 } from '#proto/gen/swarm';
-import { groupPlacesMax, validateGroup } from '#proto/model/takeover';
 import { invalidJson } from '../../convert/codec.ts';
 import { type Reader, readerOf } from '../../convert/reader.ts';
 import { type Answer, empty, json } from '../../http/answer.ts';

@@ -5,7 +5,7 @@ import { ago, humanSize } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import { visible } from '#lib/text/visible';
 import { warningText } from '#lib/text/warning';
-import { normalImageName } from '#proto/model/revision/lists';
+import { normalImageName } from '#model/updates/lists';
 import type {
   BackupJson,
   BackupStatusJson,

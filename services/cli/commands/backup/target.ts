@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { ago } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import { warningText } from '#lib/text/warning';
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { BackupTargetJson, SavedTargetJson } from '#services/api-types/storage';
 import { path } from '#services/client/api';

@@ -1,8 +1,8 @@
 /** The flags of `shoal run` and `update` for limits and access to the node, as `HostConfig`. */
 import { type Command, Option } from 'commander';
 import { parseBytes, parseCpus, parseInteger, parsePairs } from '#lib/text/units';
-import { parseGpus } from '#proto/model/host-access/gpus';
-import { isCdiName, parseDevice } from '#proto/model/kernel/devices';
+import { isCdiName, parseDevice } from '#model/kernel/devices';
+import { parseGpus } from '#model/settings/types/gpus';
 import { parseUlimit } from '../../../parse/ulimit.ts';
 import { collect } from '../../collect.ts';
 

@@ -6,7 +6,7 @@
 import type { Command } from 'commander';
 import { readTextFile } from '#lib/files/read-text';
 import { Exit } from '#lib/process/exit';
-import { isRefusedAs } from '#proto/model/reasons/refusals';
+import { isRefusedAs } from '#model/reasons/refusals';
 import { hasStatus, path } from '#services/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

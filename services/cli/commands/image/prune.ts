@@ -2,7 +2,7 @@
 
 import { counted, humanSize } from '#lib/text/human';
 import { warningText } from '#lib/text/warning';
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import type { RemovedJson } from '#services/api-types/node';
 import { filtersParameter, unlessRefused } from '#services/client/api';
 import { confirms } from '#services/terminal/ask';

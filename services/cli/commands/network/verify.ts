@@ -1,7 +1,7 @@
 /** Renders the differences that nodes find between their kernels and the network tables. */
 
 import { ago } from '#lib/text/human';
-import { parseDifferences } from '#proto/model/mesh/verification';
+import { parseDifferences } from '#model/network/verification';
 import type { NetworkReportJson, NodeReportJson, VerifyJson } from '#services/api-types/cluster';
 import { printTable } from '#services/terminal/table';
 import type { Context } from '../../context.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { sentenceOf } from '#proto/model/reasons/sentences';
+import { sentenceOf } from '#model/reasons/sentences';
 import type {
   DrainedVolumeJson,
   LeavingTaskJson,

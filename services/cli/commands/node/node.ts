@@ -5,7 +5,7 @@ import { capitalize } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import { parsePairs } from '#lib/text/units';
 import { warningText } from '#lib/text/warning';
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import type { NodeJson, TaskJson } from '#services/api-types/cluster';
 import type { InfoJson } from '#services/api-types/node';
 import { path } from '#services/client/api';

@@ -2,7 +2,7 @@
 
 import { messageOf } from '#lib/errors';
 import { warningText } from '#lib/text/warning';
-import { settings } from '#proto/model/settings/table';
+import { settings } from '#model/settings/table';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { NodeVolumeJson } from '#services/api-types/node';
 import { path } from '#services/client/api';

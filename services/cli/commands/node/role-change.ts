@@ -2,8 +2,8 @@
 
 import { unlessInvalid } from '#lib/errors';
 import { compareNatural } from '#lib/text/natural';
-import { parseConstraint } from '#proto/model/constraint';
-import type { Finding } from '#proto/model/findings/finding';
+import { parseConstraint } from '#model/base/constraint';
+import type { Finding } from '#model/base/finding';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { Context } from '../../context.ts';
 

@@ -5,7 +5,7 @@ import { InvalidArgumentError, Option } from 'commander';
 import { messageOf } from '#lib/errors';
 import { readTextFile } from '#lib/files/read-text';
 import { parseDurationMs } from '#lib/text/duration';
-import { unlockKeyIn } from '#proto/model/unlock-key';
+import { unlockKeyIn } from '#model/cluster/unlock-key';
 import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
 import { Display } from '#services/deploy/wait/display';
 import { readSecret } from '#services/terminal/ask';

@@ -1,7 +1,7 @@
 /** `shoal plugin install`, `upgrade`, `create` and `push`: the commands that move files. */
 import { open } from 'node:fs/promises';
 import { unlessMissing } from '#lib/errors';
-import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
+import { imageReferenceText, parseImageReference } from '#model/base/image-reference';
 import type { PluginJson, PrivilegeJson } from '#services/api-types/plugins';
 import { path } from '#services/client/api';
 import { optionalLogin } from '#services/client/registry-auth';

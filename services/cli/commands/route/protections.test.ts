@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { lagText } from '#model/edge/lag-text';
 import { EdgeNodeStatus, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
-import { lagText } from '#proto/model/edge/lag-text';
 import { Harness } from '#services/api/testing/harness';
 import { type Answer, type Outcome, type RunOptions, shoal } from '../../testing/shoal.ts';
 

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { quote } from '#lib/text/shell-quote';
 import { decodeText } from '#lib/text/text-file';
 import { visible } from '#lib/text/visible';
-import { settingsOn } from '#proto/model/settings/table';
+import { settingsOn } from '#model/settings/table';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { UserSpecJson } from '#services/api-types/users';
 import { unlessRefused } from '#services/client/api';

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
+import { ownLevel } from '#model/levels/table';
 import { NodeDescription } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
 import { Harness } from '#services/api/testing/harness';
 import { shoal } from '../../testing/shoal.ts';
 

@@ -6,10 +6,10 @@
 import { unlessInvalid } from '#lib/errors';
 import { warningText } from '#lib/text/warning';
 import { pemText, readBundle } from '#lib/tls/bundle';
-import { missingIssuerText } from '#proto/model/edge/secret-certificate';
-import { versionNumber } from '#proto/model/revision/data-version';
-import { readStored } from '#proto/model/settings/read';
-import { settings } from '#proto/model/settings/table';
+import { missingIssuerText } from '#model/edge/secret-certificate';
+import { versionNumber } from '#model/secrets/data-version';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
 import type { DataJson, ServiceJson } from '#services/api-types/cluster';
 import type { StatusJson } from '#services/api-types/status';
 import { hasStatus, path, unlessDenied } from '#services/client/api';

@@ -3,8 +3,8 @@
 import type { Command } from 'commander';
 import { Exit } from '#lib/process/exit';
 import { parseInteger } from '#lib/text/units';
-import { neededBy } from '#proto/model/host-access/policy';
-import { zeroTimeText } from '#proto/model/time';
+import { zeroTimeText } from '#model/base/time';
+import { neededBy } from '#model/host-access/policy';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { path } from '#services/client/api';

@@ -1,7 +1,7 @@
 /** `service digests`: the images that the tasks of the swarm run, for a scanner. */
 
 import { unlessInvalid } from '#lib/errors';
-import { imageReferenceText, parseImageReference } from '#proto/model/image-reference';
+import { imageReferenceText, parseImageReference } from '#model/base/image-reference';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

@@ -1,6 +1,6 @@
 /** An unset variable in a script gives a flag an empty value, which must not leave a route open. */
 import { warningText } from '#lib/text/warning';
-import { type Setting, settings } from '#proto/model/settings/table';
+import { type Setting, settings } from '#model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { routesText } from '#services/deploy/routes/addresses';
 import type { Context } from '../../context.ts';

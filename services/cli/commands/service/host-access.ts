@@ -1,8 +1,8 @@
 /** Applies the flags for privileges, GPUs, host namespaces and /dev/shm to a container's spec. */
 
 import { parseBytes } from '#lib/text/units';
-import { readStored } from '#proto/model/settings/read';
-import { settings, settingsOn } from '#proto/model/settings/table';
+import { readStored } from '#model/settings/read';
+import { settings, settingsOn } from '#model/settings/table';
 import type { ContainerSpecJson } from '#services/api-types/specs';
 import { shmMount, shmPath } from '../../../parse/mount.ts';
 import { changedLabels, flaggedLabels } from '../setting-flags.ts';

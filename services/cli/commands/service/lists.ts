@@ -5,11 +5,11 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { parseInteger } from '#lib/text/units';
-import { parseRoute, routeKey, routeSyntax } from '#proto/model/edge/route';
-import { deviceKey } from '#proto/model/kernel/devices';
-import { parseLabels, plainLabels } from '#proto/model/settings/spelling';
-import { settings } from '#proto/model/settings/table';
-import { entriesOf, plainList } from '#proto/model/settings/values';
+import { deviceKey } from '#model/kernel/devices';
+import { parseLabels, plainLabels } from '#model/settings/spelling';
+import { settings } from '#model/settings/table';
+import { parseRoute, routeKey, routeSyntax } from '#model/settings/types/route';
+import { entriesOf, plainList } from '#model/settings/values';
 import type {
   MountJson,
   NetworkAttachmentJson,

@@ -1,6 +1,6 @@
 /** The options of `service create` and `service update`, grouped by topic as their help shows them. */
 import { type Command, Option } from 'commander';
-import { type Setting, settings, topicOf } from '#proto/model/settings/table';
+import { type Setting, settings, topicOf } from '#model/settings/table';
 import { collect } from '../../collect.ts';
 import { entryModes } from '../setting-flags.ts';
 

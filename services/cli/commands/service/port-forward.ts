@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, isIP, type Server, type Socket } from 'node:net';
 import { hasCode, messageOf } from '#lib/errors';
 import { withInterrupt } from '#lib/process/exit';
-import { portMax } from '#proto/model/limits';
+import { portMax } from '#model/base/limits';
 import type { ChosenJson } from '#services/api-types/tasks';
 import { path } from '#services/client/api';
 import type { Talk } from '#services/client/client';

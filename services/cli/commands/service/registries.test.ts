@@ -6,9 +6,9 @@ import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { decodeCredentials } from '#machine/images/registry-client/credentials';
+import { loginOf } from '#model/images/login';
 import { ImageLocation, NodeImage } from '#proto/gen/shoal';
 import type { Service } from '#proto/gen/swarm';
-import { loginOf } from '#proto/model/images/login';
 import { Harness } from '#services/api/testing/harness';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 

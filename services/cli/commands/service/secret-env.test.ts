@@ -1,8 +1,8 @@
 /** `--secret-env` and `--health-http`, through the real API and the control handlers. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { ownLevel } from '#model/levels/table';
 import { NodeDescription } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
 import { Harness } from '#services/api/testing/harness';
 import type { ContainerSpecJson } from '#services/api-types/specs';
 import { shoal } from '../../testing/shoal.ts';

@@ -1,6 +1,6 @@
 /** Applies `--secret-env` and its `-add` and `-rm` forms: a reference to the secret, and a label. */
-import { settings } from '#proto/model/settings/table';
-import { entriesOf } from '#proto/model/settings/values';
+import { settings } from '#model/settings/table';
+import { entriesOf } from '#model/settings/values';
 import type { ContainerSpecJson } from '#services/api-types/specs';
 import { changedLabels } from '../setting-flags.ts';
 

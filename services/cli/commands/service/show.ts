@@ -2,7 +2,7 @@
 
 import { shortId } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
-import { entriesOf } from '#proto/model/settings/values';
+import { entriesOf } from '#model/settings/values';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import { filtersParameter, path } from '#services/client/api';
 import type { Client } from '#services/client/client';

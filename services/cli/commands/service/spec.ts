@@ -3,8 +3,8 @@
 import { definedFields } from '#lib/objects';
 import { parseDuration } from '#lib/text/duration';
 import { parseBytes, parseCpus, parseInteger, parsePairs, parseRatio } from '#lib/text/units';
-import { keepsOrderOpen, type RolloutKind } from '#proto/model/edge/update-order';
-import { settings, settingsOn, topicOf } from '#proto/model/settings/table';
+import { settings, settingsOn, topicOf } from '#model/settings/table';
+import { keepsOrderOpen, type RolloutKind } from '#model/updates/order';
 import type {
   ContainerSpecJson,
   ServiceSpecJson,

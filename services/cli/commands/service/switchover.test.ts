@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
 import type { WriteTx } from '#manager/state/store/types';
+import { ownLevel } from '#model/levels/table';
 import {
   NodeDescription,
   PrimaryStatus,
@@ -13,7 +14,6 @@ import {
   UpdateStatus,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
 import { Harness } from '#services/api/testing/harness';
 import { shoal } from '../../testing/shoal.ts';
 

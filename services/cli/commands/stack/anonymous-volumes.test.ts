@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, mock, test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { ownLevel } from '#model/levels/table';
+import { isAccepted } from '#model/updates/discard-consent';
 import type { FindWrittenPathsRequest } from '#proto/gen/shoal';
 import {
   ContainerStatus,
@@ -17,8 +19,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { isAccepted } from '#proto/model/volumes/discard-consent';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { makeTask, managerId, workerId } from '#services/api/testing/objects';
 import { type Outcome, shoal } from '../../testing/shoal.ts';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { chownSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import { unpackArchive } from '#proto/model/files/archive';
-import { projectOwnerLabel } from '#proto/model/files/owner';
+import { unpackArchive } from '#model/files/archive';
+import { projectOwnerLabel } from '#model/files/owner';
 import { shoal } from '../../testing/shoal.ts';
 import { pathsBench } from './testing/paths-bench.ts';
 

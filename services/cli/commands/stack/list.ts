@@ -1,7 +1,7 @@
 /** `shoal stack ls`. */
 import { addCount } from '#lib/collections';
 import { compareNatural } from '#lib/text/natural';
-import { stackLabel } from '#proto/model/access/roles';
+import { stackLabel } from '#model/access/roles';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { FollowedStackJson } from '#services/api-types/git';
 import { shortCommit } from '#services/service-spec/version-text';

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { eventsOf } from '#manager/state/events/derive';
 import { deploymentsMax } from '#manager/state/history/limits';
-import { leaseMs } from '#proto/model/revision/deployment';
+import { leaseMs } from '#model/updates/deployment';
 import { Site } from '#services/api/access/testing/site';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { Client } from '#services/client/client';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { stringify } from 'yaml';
+import { ownLevel } from '#model/levels/table';
 import { EngineDescription, NodeDescription } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
 import { Harness } from '#services/api/testing/harness';
 import { inFileTerms } from '#services/deploy/stack/refusals';
 import { type Outcome, shoal } from '../../testing/shoal.ts';

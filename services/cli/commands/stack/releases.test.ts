@@ -5,6 +5,8 @@ import { afterEach, beforeEach, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { storedDeployments } from '#manager/state/history/records';
+import { timestampOfMs } from '#model/base/time';
+import { followedStacks } from '#model/git/followed';
 import {
   FollowedStack,
   GitStatus,
@@ -14,8 +16,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { followedStacks } from '#proto/model/git/followed';
-import { timestampOfMs } from '#proto/model/time';
 import { Harness } from '#services/api/testing/harness';
 import { shoal } from '../../testing/shoal.ts';
 

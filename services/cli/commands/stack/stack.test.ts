@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { stackLabel } from '#proto/model/access/roles';
+import { stackLabel } from '#model/access/roles';
 import { type Answers, type Outcome, shoal } from '../../testing/shoal.ts';
 
 const service = (name: string, stack = 'shop') => ({

@@ -9,7 +9,7 @@ import {
   namesSubject,
   type Person,
   personName,
-} from '#proto/model/access/people';
+} from '#model/access/people';
 import type { EventJson } from '#services/api-types/cluster';
 import type { UpdatedUserJson, UserJson } from '#services/api-types/users';
 import { filtersParameter } from '#services/client/api';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parse } from 'yaml';
 import type { Claims } from '#lib/oidc/tokens';
-import { ownLevel } from '#proto/model/levels/table';
+import { ownLevel } from '#model/levels/table';
 import { Site } from '#services/api/access/testing/site';
 import { Client } from '#services/client/client';
 import { endpointOf } from '#services/client/endpoint';

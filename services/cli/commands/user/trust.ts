@@ -5,7 +5,7 @@ import { explain } from '#lib/errors';
 import { readAtMost } from '#lib/read-at-most';
 import { decodeText } from '#lib/text/text-file';
 import { warningText } from '#lib/text/warning';
-import { isAddress } from '#proto/model/access/people';
+import { isAddress } from '#model/access/people';
 import type { CreatedRuleJson, UserJson } from '#services/api-types/users';
 import type { Json } from '#services/client/api';
 import type { ConsentFlags } from '#services/deploy/gate';

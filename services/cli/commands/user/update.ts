@@ -1,6 +1,6 @@
 /** `shoal user update`: changes a user or a rule, and says what that means for its logins. */
 
-import { roles } from '#proto/model/access/roles';
+import { roles } from '#model/access/roles';
 import type { UpdatedUserJson, UserJson } from '#services/api-types/users';
 import { type Json, path } from '#services/client/api';
 import { retryingConflicts } from '#services/client/conflicts';

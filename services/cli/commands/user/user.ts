@@ -1,7 +1,7 @@
 /** `shoal user`: who may use the API over the network, and with which role. */
 
 import type { Command } from 'commander';
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import type { UserJson, UserSpecJson } from '#services/api-types/users';
 import { requireConsent } from '#services/terminal/consent';
 import { ShoalCommand } from '../../command.ts';

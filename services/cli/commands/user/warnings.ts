@@ -1,8 +1,8 @@
 /** Warns of a rule that admits more, or less, than its author may think. Pure. */
 import { warningLine } from '#lib/text/warning';
-import { isAddress } from '#proto/model/access/people';
-import { gapOf } from '#proto/model/access/pipeline-gaps';
-import type { Finding } from '#proto/model/findings/finding';
+import { isAddress } from '#model/access/people';
+import { gapOf } from '#model/access/pipeline-gaps';
+import type { Finding } from '#model/base/finding';
 
 export interface PipelineRule {
   readonly name: string;

@@ -2,8 +2,8 @@
 
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { versionBefore, versionSupports } from '#proto/model/levels/table';
-import { isRefusedAs } from '#proto/model/reasons/refusals';
+import { versionBefore, versionSupports } from '#model/levels/table';
+import { isRefusedAs } from '#model/reasons/refusals';
 import type { InfoJson } from '#services/api-types/node';
 import { path } from '#services/client/api';
 import { saveFile } from '#services/client/save-file';

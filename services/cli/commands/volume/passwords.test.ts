@@ -1,7 +1,7 @@
 /** The password of a share, through the real API and the command line. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { driverOptionsOf } from '#proto/model/volumes/mounts';
+import { driverOptionsOf } from '#model/volumes/mounts';
 import { Site, serviceOf } from '#services/api/access/testing/site';
 import { shoal } from '../../testing/shoal.ts';
 

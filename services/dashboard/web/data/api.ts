@@ -3,7 +3,7 @@
  * daemon's API, where its client certificate does.
  */
 
-import { refusedHeader } from '#proto/model/reasons/refusals';
+import { refusedHeader } from '#model/reasons/refusals';
 import { sessionPath, socketProtocol, tokenFragment } from '../../protocol.ts';
 
 /** Local storage belongs to one port, unlike cookies, and serves all tabs. */

@@ -1,7 +1,7 @@
 /** The changes that the page makes to the cluster. Each resolves with the daemon's warnings. */
 
-import { type Finding, isHarmful } from '#proto/model/findings/finding';
-import { isRefusedAs } from '#proto/model/reasons/refusals';
+import { type Finding, isHarmful } from '#model/base/finding';
+import { isRefusedAs } from '#model/reasons/refusals';
 import type { ServiceJson } from '#services/api-types/cluster';
 import type { DistributionJson } from '#services/api-types/node';
 import type { ServiceSpecJson } from '#services/api-types/specs';

@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { messageOf } from '#lib/errors';
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import { type Agreed, NeedsConsent } from '../../model/consent.ts';
 import { capitalized } from '../../model/text.ts';
 import type { Warnings } from '../data/changes.ts';

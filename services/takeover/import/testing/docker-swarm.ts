@@ -1,4 +1,8 @@
 /** Builds the objects of a Docker Swarm for tests, in the form in which Docker stores them. */
+
+import { timestampOfMs } from '#model/base/time';
+import { clusterSpecWithDefaults } from '#model/cluster/defaults';
+import { vniOption } from '#model/network/network';
 import {
   Annotations,
   Cluster,
@@ -27,9 +31,6 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { clusterSpecWithDefaults } from '#proto/model/cluster-defaults';
-import { vniOption } from '#proto/model/network';
-import { timestampOfMs } from '#proto/model/time';
 import type { Inventory, StandaloneContainer } from '../../node/steps.ts';
 
 let made = 0;

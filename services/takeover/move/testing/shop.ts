@@ -1,7 +1,7 @@
 /** The group that the tests of a move use, and their checks of where it runs. */
 
 import assert from 'node:assert/strict';
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { Gate } from '#services/deploy/gate';
 import { moveGroups } from '../move.ts';

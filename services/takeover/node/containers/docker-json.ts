@@ -1,6 +1,6 @@
 /** The parts of Docker's containers and networks that a takeover reads. Pure. */
 import type { Fields } from '#lib/objects';
-import { taskIdLabel } from '#proto/model/task-name';
+import { taskIdLabel } from '#model/base/task-name';
 import type { SavedContainer } from '../steps.ts';
 
 export type Labels = Readonly<Record<string, string>>;

@@ -6,8 +6,8 @@
 import { type Clock, systemClock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { settleAll } from '#lib/signal';
-import { plainRuntime } from '#proto/model/runtimes';
-import { runtimeName } from '#proto/model/settings/container-values';
+import { plainRuntime } from '#model/service/runtimes';
+import { runtimeName } from '#model/settings/types/container';
 import { path } from '#services/client/api';
 import type { Containers, NodeSteps, SavedContainer } from '../steps.ts';
 import {

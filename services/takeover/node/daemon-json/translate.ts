@@ -1,7 +1,7 @@
 /** Decides which options of a Docker Engine Shoal takes over, and explains the others. Pure. */
 
 import { definedFields, type Fields } from '#lib/objects';
-import type { Harm } from '#proto/model/findings/finding';
+import type { Harm } from '#model/base/finding';
 import type { LeftOption } from '#services/api/backend';
 import { adopt, type OwnOptions } from '#services/settings/adoption';
 import { configOf, withOptions } from '#services/settings/daemon-json';

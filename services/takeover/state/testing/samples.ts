@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { parseUnlockKey } from '#proto/model/unlock-key';
+import { parseUnlockKey } from '#model/cluster/unlock-key';
 
 export type SampleName = 'plain' | 'worker' | 'lagging' | 'locked';
 

@@ -1,6 +1,6 @@
 /** Looks at a proxy's tasks and at the edge, before and after each step of `route fallback`. */
 import { text } from 'node:stream/consumers';
-import { traefikHostsOf } from '#proto/model/edge/traefik-hosts';
+import { traefikHostsOf } from '#model/edge/traefik-hosts';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { RoutesJson } from '#services/api-types/edge';
 import type { ContainerSpecJson } from '#services/api-types/specs';

@@ -3,8 +3,8 @@
 import { messageOf } from '#lib/errors';
 import { Exit, withInterrupt } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
-import { fallbackPorts } from '#proto/model/edge/option-values';
-import type { Finding } from '#proto/model/findings/finding';
+import type { Finding } from '#model/base/finding';
+import { fallbackPorts } from '#model/settings/types/route-options';
 import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { RevisionJson } from '#services/api-types/history';
 import type { ContainerSpecJson, ServiceSpecJson } from '#services/api-types/specs';

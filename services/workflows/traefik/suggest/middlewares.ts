@@ -1,9 +1,13 @@
 /** Translates Traefik's middlewares to options. What it does not know counts as a protection. */
 import { blockAround, formatIpBlock } from '#lib/ip/ip-block';
 import { parseDurationMs } from '#lib/text/duration';
-import { burstSeconds, headerValuePattern, responseHeaders } from '#proto/model/edge/option-values';
-import { type Setting, settings } from '#proto/model/settings/table';
-import { entriesOf } from '#proto/model/settings/values';
+import { type Setting, settings } from '#model/settings/table';
+import {
+  burstSeconds,
+  headerValuePattern,
+  responseHeaders,
+} from '#model/settings/types/route-options';
+import { entriesOf } from '#model/settings/values';
 import { below, isTrue, type Keys, otherKeys } from './keys.ts';
 import { type Definitions, qualified } from './traefik.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { read } from '#proto/model/settings/read';
-import { type Labels, settings } from '#proto/model/settings/table';
+import { read } from '#model/settings/read';
+import { type Labels, settings } from '#model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { runs } from '#test/support/runs';
 import { keysOfYaml } from './keys.ts';

@@ -4,9 +4,9 @@
  */
 import { messageOf } from '#lib/errors';
 import { printable } from '#lib/text/printable';
-import { type Route, routeKey, wildcardOver } from '#proto/model/edge/route';
-import { read, readStored } from '#proto/model/settings/read';
-import { type Labels, type Setting, settings, settingsOn } from '#proto/model/settings/table';
+import { read, readStored } from '#model/settings/read';
+import { type Labels, type Setting, settings, settingsOn } from '#model/settings/table';
+import { type Route, routeKey, wildcardOver } from '#model/settings/types/route';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { stackLabel } from '#services/service-spec/stack-labels';
 import { hasSection, type Keys } from './keys.ts';

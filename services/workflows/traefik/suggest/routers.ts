@@ -1,8 +1,8 @@
 /** Lists what each router serves to the public, and the options that a route would need for it. */
 import { messageOf } from '#lib/errors';
-import { parseRoute } from '#proto/model/edge/route';
-import { type Setting, settings } from '#proto/model/settings/table';
-import { entriesOf } from '#proto/model/settings/values';
+import { type Setting, settings } from '#model/settings/table';
+import { parseRoute } from '#model/settings/types/route';
+import { entriesOf } from '#model/settings/values';
 import { below, hasSection, isTrue, type Keys, named, otherKeys } from './keys.ts';
 import { type Effects, effectsOf } from './middlewares.ts';
 import { type Match, parseRule } from './rule.ts';

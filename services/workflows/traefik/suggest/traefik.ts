@@ -1,8 +1,8 @@
 /** Finds Traefik among the services, and reads its entry points and which labels it obeys. */
 
-import { readStored } from '#proto/model/settings/read';
-import { type Labels, settings } from '#proto/model/settings/table';
-import { entriesOf } from '#proto/model/settings/values';
+import { readStored } from '#model/settings/read';
+import { type Labels, settings } from '#model/settings/table';
+import { entriesOf } from '#model/settings/values';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 import { flagsOf, variablesOf } from '#services/deploy/routes/traefik-settings';
 import { below, hasSection, isTrue, type Keys, keysOf, named } from './keys.ts';

@@ -1,7 +1,7 @@
 /** A swarm and its machines in memory. It records each step that would do harm. */
 
 import { Exit } from '#lib/process/exit';
-import { rebootMarkOf } from '#proto/model/node/reboot';
+import { rebootMarkOf } from '#model/node/reboot';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
 import type { Facts, Machines, Package, Plan, Swarm, Upkeep } from '../types.ts';
 

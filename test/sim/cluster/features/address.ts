@@ -5,12 +5,12 @@
 import type { Random } from '#lib/random';
 import type { ContainerRequest } from '#machine/runtime/types';
 import type { Commit, ReadTx } from '#manager/state/store/types';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { isLeavingEdge } from '#model/edge/edge-settings';
+import { addressMoves, floatingOf } from '#model/edge/floating';
+import { hostnameOf, isDown } from '#model/node/basics';
+import { isUnattended } from '#model/service/one-off';
 import { type Task, TaskState, UpdateClusterRequest } from '#proto/gen/swarm';
-import { isLeavingEdge } from '#proto/model/edge/edge-settings';
-import { addressMoves, floatingOf } from '#proto/model/edge/floating';
-import { hostnameOf, isDown } from '#proto/model/node/basics';
-import { isUnattended } from '#proto/model/one-off';
-import { isTerminal, observedState } from '#proto/model/task-state';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

@@ -6,8 +6,8 @@
 import type { Random } from '#lib/random';
 import { anonymousVolumeName } from '#machine/volumes/anonymous/anonymous-volumes';
 import { copiesPerReplicaMax } from '#machine/volumes/anonymous/retention';
+import { durationOfMs } from '#model/base/time';
 import { Mount, MountType, RestartPolicy, RestartPolicyRestartCondition } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

@@ -5,8 +5,8 @@
 import { seededRandom } from '#lib/random';
 import { resolve } from '#machine/network/resolver/answer';
 import type { ContainerRequest } from '#machine/runtime/types';
+import { heartbeatSettingMs } from '#model/cluster/heartbeat';
 import { type Node, NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
-import { heartbeatSettingMs } from '#proto/model/heartbeat';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';

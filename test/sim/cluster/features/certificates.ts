@@ -2,8 +2,8 @@
 import { X509Certificate } from 'node:crypto';
 import type { Random } from '#lib/random';
 import type { Commit, ReadTx } from '#manager/state/store/types';
+import { durationOfMs, msOfDuration } from '#model/base/time';
 import { CAConfig, type RootCA } from '#proto/gen/swarm';
-import { durationOfMs, msOfDuration } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

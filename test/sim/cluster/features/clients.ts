@@ -4,13 +4,13 @@
  */
 import { must } from '#lib/assert';
 import type { Random } from '#lib/random';
+import { settings } from '#model/settings/table';
 import {
   Annotations,
   CreateSecretRequest,
   SecretSpec,
   UpdateClusterRequest,
 } from '#proto/gen/swarm';
-import { settings } from '#proto/model/settings/table';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

@@ -3,8 +3,8 @@
  * before a clock is set, and its restart must still follow after the delay.
  */
 import type { Random } from '#lib/random';
+import { durationOfMs } from '#model/base/time';
 import { RestartPolicy, RestartPolicyRestartCondition, TaskState } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

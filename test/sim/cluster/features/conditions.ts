@@ -3,8 +3,8 @@
  * must outlast restarts of that node, of the others and of the leader.
  */
 import type { Random } from '#lib/random';
+import { problemRecords } from '#model/problems/open';
 import { EndpointSpec, PortConfig } from '#proto/gen/swarm';
-import { problemRecords } from '#proto/model/problems';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

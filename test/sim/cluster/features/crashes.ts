@@ -2,7 +2,7 @@
 import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { stopGraceMs } from '#proto/model/spec-defaults';
+import { stopGraceMs } from '#model/service/defaults';
 import { stopContainers } from '#services/daemon/process/stop-containers';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';

@@ -4,6 +4,8 @@
  * and a user who drains their nodes.
  */
 import type { Random } from '#lib/random';
+import { observedState } from '#model/base/task-state';
+import { restartPolicyOf } from '#model/service/defaults';
 import {
   NodeSpecAvailability,
   Placement,
@@ -14,8 +16,6 @@ import {
   UpdateConfig,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
-import { restartPolicyOf } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

@@ -3,13 +3,13 @@
  * connections, the address and the lead must go to the nodes that work, and then stay there.
  */
 import type { Random } from '#lib/random';
+import { durationOfMs } from '#model/base/time';
+import { defaultHeartbeatMs, heartbeatSettingMs } from '#model/cluster/heartbeat';
+import { floatingOf } from '#model/edge/floating';
+import { isDown } from '#model/node/basics';
+import { faultsOf } from '#model/node/fitness';
+import { primaryIdOf } from '#model/probes/primary';
 import { EndpointSpec, HealthConfig, type Node, NodeRole, PortConfig } from '#proto/gen/swarm';
-import { floatingOf } from '#proto/model/edge/floating';
-import { defaultHeartbeatMs, heartbeatSettingMs } from '#proto/model/heartbeat';
-import { isDown } from '#proto/model/node/basics';
-import { faultsOf } from '#proto/model/node/fitness';
-import { primaryIdOf } from '#proto/model/primary';
-import { durationOfMs } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

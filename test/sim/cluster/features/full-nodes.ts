@@ -3,8 +3,8 @@
  * update must end without their help. `updates.ts` checks that no old task stops without need.
  */
 import type { Random } from '#lib/random';
+import { replicasOf } from '#model/service/defaults';
 import { ResourceRequirements, Resources, UpdateServiceRequestRollback } from '#proto/gen/swarm';
-import { replicasOf } from '#proto/model/spec-defaults';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

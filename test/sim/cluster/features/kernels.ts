@@ -4,10 +4,10 @@
  */
 import { ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
+import { observedState } from '#model/base/task-state';
+import { parseDifferences } from '#model/network/verification';
 import type { NodeVerification } from '#proto/gen/shoal';
 import { TaskState } from '#proto/gen/swarm';
-import { parseDifferences } from '#proto/model/mesh/verification';
-import { observedState } from '#proto/model/task-state';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

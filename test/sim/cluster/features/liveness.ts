@@ -3,9 +3,9 @@
  * to it, and a healthy node never.
  */
 import type { Commit } from '#manager/state/store/types';
+import { msOfDuration } from '#model/base/time';
+import { formerHeartbeatMs } from '#model/cluster/heartbeat';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
-import { formerHeartbeatMs } from '#proto/model/heartbeat';
-import { msOfDuration } from '#proto/model/time';
 import type { SimCluster } from '../cluster.ts';
 import type { Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';

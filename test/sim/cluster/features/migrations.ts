@@ -3,6 +3,7 @@
  * migration has succeeded, no container of the new version starts, and the earlier one is kept running.
  */
 import type { Random } from '#lib/random';
+import { durationOfMs } from '#model/base/time';
 import {
   ReplicatedJob,
   RestartPolicy,
@@ -11,7 +12,6 @@ import {
   TaskState,
   UpdateServiceRequestRollback,
 } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

@@ -3,14 +3,14 @@
  * hit the source, the target and the leader in each phase of these operations.
  */
 import type { Random } from '#lib/random';
+import { isOpen, openOperations, verbOf, volumeOperations } from '#model/volumes/operations';
+import { trackedVolumes } from '#model/volumes/tracked';
 import {
   NodeStatusState,
   type VolumeOperation,
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { isOpen, openOperations, verbOf, volumeOperations } from '#proto/model/volumes/operations';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Action, Behaviour, Feature } from '../feature.ts';

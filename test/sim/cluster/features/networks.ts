@@ -3,6 +3,7 @@
  * and published ports. The features `owners`, `balancers` and `kernels` judge the result.
  */
 import type { Random } from '#lib/random';
+import { durationOfMs } from '#model/base/time';
 import {
   Annotations,
   CreateNetworkRequest,
@@ -26,7 +27,6 @@ import {
   UpdateConfigFailureAction,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

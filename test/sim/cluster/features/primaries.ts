@@ -6,6 +6,7 @@
  */
 import type { Random } from '#lib/random';
 import type { FakeProgram } from '#machine/runtime/testing/fake-container';
+import { durationOfMs } from '#model/base/time';
 import {
   Annotations,
   CreateNetworkRequest,
@@ -19,7 +20,6 @@ import {
   RemoveNetworkRequest,
   type Service,
 } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

@@ -5,6 +5,11 @@
 
 import type { Random } from '#lib/random';
 import { isActive } from '#manager/tasks/orchestrator/task';
+import { observedState } from '#model/base/task-state';
+import { durationOfMs, msOfTimestamp } from '#model/base/time';
+import { isOfKind, problemRecords } from '#model/problems/open';
+import { isBetweenRuns } from '#model/schedule/status';
+import { trackedVolumes } from '#model/volumes/tracked';
 import {
   NodeRole,
   NodeSpecAvailability,
@@ -16,11 +21,6 @@ import {
   TaskState,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { isOfKind, problemRecords } from '#proto/model/problems';
-import { isBetweenRuns } from '#proto/model/schedule/status';
-import { observedState } from '#proto/model/task-state';
-import { durationOfMs, msOfTimestamp } from '#proto/model/time';
-import { trackedVolumes } from '#proto/model/volumes/tracked';
 import type { Outcome, SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';

@@ -1,7 +1,8 @@
 /** The restart policy is kept for the services of all features: condition, delay and attempts. */
+
+import { observedState } from '#model/base/task-state';
+import { restartPolicyOf } from '#model/service/defaults';
 import { RestartPolicyRestartCondition, TaskState } from '#proto/gen/swarm';
-import { restartPolicyOf } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import {

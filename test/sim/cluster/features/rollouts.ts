@@ -5,6 +5,7 @@
  */
 import { must } from '#lib/assert';
 import type { Random } from '#lib/random';
+import { durationOfMs } from '#model/base/time';
 import {
   GetRollbackSpecRequest,
   ReleaseStatusState,
@@ -16,7 +17,6 @@ import {
   UpdateConfigUpdateOrder,
   UpdateServiceRequestRollback,
 } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Action, Behaviour, Feature } from '../feature.ts';

@@ -7,8 +7,8 @@
 
 import type { Random } from '#lib/random';
 import type { EdgeDesired } from '#machine/edge/types';
+import { certificateOf } from '#model/edge/certificates';
 import { type Node, NodeStatusState, TaskState } from '#proto/gen/swarm';
-import { certificateOf } from '#proto/model/edge/certificates';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import { paths } from '../daemon.ts';

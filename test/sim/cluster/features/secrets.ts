@@ -3,6 +3,7 @@
  * `SecretWatch` has the invariants.
  */
 import type { Random } from '#lib/random';
+import { durationOfMs } from '#model/base/time';
 import {
   Annotations,
   type Config,
@@ -25,7 +26,6 @@ import {
   TaskState,
   UpdateSecretRequest,
 } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { Control, SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

@@ -1,6 +1,7 @@
 /** Replicated and global services without data: users create, scale, update and remove them. */
 import { must } from '#lib/assert';
 import type { Random } from '#lib/random';
+import { observedState } from '#model/base/task-state';
 import {
   Annotations,
   type Node,
@@ -15,7 +16,6 @@ import {
   UpdateNodeRequest,
   UpdateServiceRequestRollback,
 } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Action, Behaviour, Feature } from '../feature.ts';

@@ -1,6 +1,7 @@
 /** Users change the settings of the swarm, to extreme values and to ones that must be refused. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Random } from '#lib/random';
+import { durationOfMs, msOfDuration } from '#model/base/time';
 import {
   type ClusterSpec,
   DispatcherConfig,
@@ -9,7 +10,6 @@ import {
   TaskState,
   UpdateClusterRequest,
 } from '#proto/gen/swarm';
-import { durationOfMs, msOfDuration } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Action, Behaviour, Feature } from '../feature.ts';

@@ -3,6 +3,7 @@
  * takes writes, and the node stays up and says what is wrong. Equally slow disks move no lead.
  */
 import type { Random } from '#lib/random';
+import { hasStalledDisk } from '#model/node/conditions';
 import {
   Annotations,
   ConfigSpec,
@@ -10,7 +11,6 @@ import {
   NodeStatusState,
   RemoveConfigRequest,
 } from '#proto/gen/swarm';
-import { hasStalledDisk } from '#proto/model/node/conditions';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Feature } from '../feature.ts';

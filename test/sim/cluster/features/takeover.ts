@@ -5,6 +5,7 @@
 import type { Random } from '#lib/random';
 import type { ContainerRequest } from '#machine/runtime/types';
 import type { Commit, ReadTx } from '#manager/state/store/types';
+import { takeoverOf } from '#model/takeover/records';
 import {
   EndpointSpec,
   NodeStatusState,
@@ -17,7 +18,6 @@ import {
   TakeoverGroup,
   TakeoverPart,
 } from '#proto/gen/swarm';
-import { takeoverOf } from '#proto/model/takeover';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

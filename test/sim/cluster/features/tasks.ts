@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { applyChanges, decodeFile, type StoredTask } from '#agent/worker/task-record';
 import type { ReadTx } from '#manager/state/store/types';
+import { observedState } from '#model/base/task-state';
 import {
   NodeSpecAvailability,
   NodeStatusState,
@@ -10,7 +11,6 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
 import type { SimCluster } from '../cluster.ts';
 import { paths } from '../daemon.ts';
 import type { Behaviour, Feature } from '../feature.ts';

@@ -1,5 +1,14 @@
 /** Updates and rollbacks keep to their settings, for the services of all features. */
 import { isDeepStrictEqual } from 'node:util';
+import { observedState } from '#model/base/task-state';
+import { refusalOf } from '#model/node/conditions';
+import { restartPolicyOf } from '#model/service/defaults';
+import { dependenciesOf } from '#model/service/depends-on';
+import {
+  type EffectiveUpdateConfig,
+  rollbackConfigOf,
+  updateConfigOf,
+} from '#model/updates/defaults';
 import {
   RestartPolicyRestartCondition,
   type Service,
@@ -9,15 +18,6 @@ import {
   UpdateConfigUpdateOrder,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { dependenciesOf } from '#proto/model/depends-on';
-import { refusalOf } from '#proto/model/node/conditions';
-import {
-  type EffectiveUpdateConfig,
-  rollbackConfigOf,
-  updateConfigOf,
-} from '#proto/model/revision/update-defaults';
-import { restartPolicyOf } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import { objectionTo, unmetConstraint } from '../support/placement.ts';

@@ -4,6 +4,7 @@
  * hit it.
  */
 import type { Random } from '#lib/random';
+import { durationOfMs } from '#model/base/time';
 import {
   Mount,
   MountType,
@@ -14,7 +15,6 @@ import {
   type ServiceSpec,
   TaskState,
 } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';

@@ -3,8 +3,8 @@
  * a worker that exits after each run. The clients ask through every proxy.
  */
 import type { Random } from '#lib/random';
+import { durationOfMs } from '#model/base/time';
 import { HealthConfig, Placement, type ServiceSpec, UpdateConfig } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import type { SimCluster } from '../cluster.ts';
 import type { SimHost } from '../host.ts';
 import { failingCheck, isSick } from './containers.ts';

@@ -1,5 +1,6 @@
 /** Random jobs, and the program that their containers run. */
 import type { Random } from '#lib/random';
+import { durationOfMs } from '#model/base/time';
 import {
   GlobalJob,
   ReplicatedJob,
@@ -8,7 +9,6 @@ import {
   type Service,
   type ServiceSpec,
 } from '#proto/gen/swarm';
-import { durationOfMs } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { Program, SimCluster } from '../cluster.ts';
 import { nameOf, specOf, update } from './services.ts';

@@ -1,9 +1,9 @@
 /** Compares the list of problems and the alerts with what the clients of the cafe have seen. */
 import type { Change } from '#manager/state/store/types';
+import { alertLedgers } from '#model/alerts/records';
+import { observedState } from '#model/base/task-state';
+import { problemRecords } from '#model/problems/open';
 import { type Problem, ProblemSeverity, TaskState } from '#proto/gen/swarm';
-import { alertLedgers } from '#proto/model/alerts/records';
-import { problemRecords } from '#proto/model/problems';
-import { observedState } from '#proto/model/task-state';
 import type { SwarmProblemJson } from '#services/api-types/status';
 import type { SimCluster } from '../cluster.ts';
 import { type Second, siteHost, stack } from './cafe.ts';

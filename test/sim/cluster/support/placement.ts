@@ -1,7 +1,7 @@
 /** Where a task may run, by the manual's rules and without the scheduler's code. */
 import type { ReadTx } from '#manager/state/store/types';
+import { observedState } from '#model/base/task-state';
 import { type Node, NodeRole, type Task, type TaskSpec, TaskState } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
 import { hasEnded, isWanted } from './task-log.ts';
 
 function valueAt(key: string, node: Node): string {

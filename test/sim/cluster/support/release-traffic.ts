@@ -1,9 +1,9 @@
 /** The requests of a service during its releases: where they go, and what the leader concludes. */
 
 import type { EdgeBackend } from '#machine/edge/types';
+import type { TrafficCounts } from '#model/edge/traffic-counts';
+import { problemRecords } from '#model/problems/open';
 import type { Service } from '#proto/gen/swarm';
-import type { TrafficCounts } from '#proto/model/edge/traffic-counts';
-import { problemRecords } from '#proto/model/problems';
 import type { SimCluster } from '../cluster.ts';
 import type { SimHost } from '../host.ts';
 import { backendsOn, frontsOf, guestsOf } from './networks.ts';

@@ -1,8 +1,8 @@
 /** The protections of routes: what users ask for, and what the proxies must have. */
 import type { Random } from '#lib/random';
 import type { EdgeRoute } from '#machine/edge/types';
+import { passwordDigest, passwordSalt } from '#model/edge/password-digest';
 import { Annotations, CreateSecretRequest, SecretSpec, type Service } from '#proto/gen/swarm';
-import { passwordDigest, passwordSalt } from '#proto/model/edge/password-digest';
 import type { SimCluster } from '../cluster.ts';
 
 const secretName = 'site-users';

@@ -1,6 +1,7 @@
 /** What the users of all features do with services, and where their containers run. */
 import type { Random } from '#lib/random';
 import type { ContainerInfo, ContainerRequest } from '#machine/runtime/types';
+import { taskIdLabel } from '#model/base/task-name';
 import {
   Annotations,
   ContainerSpec,
@@ -14,7 +15,6 @@ import {
   TaskSpec,
   UpdateServiceRequest,
 } from '#proto/gen/swarm';
-import { taskIdLabel } from '#proto/model/task-name';
 import type { Outcome, SimCluster } from '../cluster.ts';
 import type { SimHost } from '../host.ts';
 

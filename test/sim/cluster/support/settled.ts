@@ -1,5 +1,7 @@
 /** Judges whether a service is as its user wants it. */
 import { isDeepStrictEqual } from 'node:util';
+import { observedState } from '#model/base/task-state';
+import { restartPolicyOf } from '#model/service/defaults';
 import {
   type Node,
   NodeSpecAvailability,
@@ -9,8 +11,6 @@ import {
   TaskState,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { restartPolicyOf } from '#proto/model/spec-defaults';
-import { observedState } from '#proto/model/task-state';
 import type { SimCluster } from '../cluster.ts';
 import { unmetConstraint } from './placement.ts';
 import { nameOf } from './services.ts';

@@ -1,6 +1,9 @@
 /** The reasons that the manual gives for ending the healthy container of a task. */
 import { isDeepStrictEqual } from 'node:util';
 import type { Commit, ReadTx } from '#manager/state/store/types';
+import { waitsForNode } from '#model/reasons/task';
+import { isReplica } from '#model/volumes/drain';
+import { volumeOperations } from '#model/volumes/operations';
 import {
   NodeSpecAvailability,
   NodeStatusState,
@@ -11,9 +14,6 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { waitsForNode } from '#proto/model/reasons/task';
-import { isReplica } from '#proto/model/volumes/drain';
-import { volumeOperations } from '#proto/model/volumes/operations';
 import type { SimCluster } from '../cluster.ts';
 import { hasVolumeOf, leavesWithVolumes } from './ledger/operations.ts';
 import { perObject } from './per-object.ts';

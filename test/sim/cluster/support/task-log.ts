@@ -4,6 +4,7 @@
  */
 import type { ExitStatus, RuntimeEvent } from '#machine/runtime/types';
 import type { Commit, ReadTx } from '#manager/state/store/types';
+import { observedState, taskStateText } from '#model/base/task-state';
 import {
   type Node,
   NodeSpecAvailability,
@@ -11,7 +12,6 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { observedState, taskStateText } from '#proto/model/task-state';
 import type { SimCluster } from '../cluster.ts';
 import { taskIdOf } from './services.ts';
 

@@ -3,8 +3,8 @@
  * arithmetic, so it knows only the schedules and time zones that are listed here.
  */
 import type { Commit } from '#manager/state/store/types';
+import { msOfTimestamp } from '#model/base/time';
 import { type Service, TaskState } from '#proto/gen/swarm';
-import { msOfTimestamp } from '#proto/model/time';
 import type { SimCluster } from '../cluster.ts';
 import { hasScheduleLabel, isUsersChange, JobRuns, runNumberOf } from './job-runs.ts';
 import { nameOf, servicesNamed } from './services.ts';

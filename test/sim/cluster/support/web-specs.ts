@@ -1,6 +1,7 @@
 /** The images and the random specs of the feature `services`. */
 import type { Random } from '#lib/random';
 import type { FakeProgram } from '#machine/runtime/testing/fake-container';
+import { durationOfMs, msOfDuration } from '#model/base/time';
 import {
   HealthConfig,
   Placement,
@@ -13,7 +14,6 @@ import {
   UpdateConfigFailureAction,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
-import { durationOfMs, msOfDuration } from '#proto/model/time';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
 import { failingCheck } from './containers.ts';

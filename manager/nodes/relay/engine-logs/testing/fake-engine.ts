@@ -2,6 +2,7 @@
 import type { Clock } from '#lib/clock';
 import type { Client } from '#lib/rpc/types';
 import { ignoreRejection, Wakeup } from '#lib/signal';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
 import {
   ListenSubscriptionsRequest,
   LogAttr,
@@ -13,7 +14,6 @@ import {
   PublishLogsMessage,
   type SubscriptionMessage,
 } from '#proto/gen/swarm';
-import { msOfTimestamp, timestampOfMs } from '#proto/model/time';
 
 type Broker = Client<typeof LogBrokerService>;
 

@@ -4,6 +4,13 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { unreachable } from '#lib/assert';
 import type { Commit } from '#manager/state/store/types';
+import { observedState } from '#model/base/task-state';
+import { isOfIteration } from '#model/service/iteration';
+import {
+  conditions,
+  type Dependency,
+  formatDependencies,
+} from '#model/settings/types/dependencies';
 import {
   Annotations,
   GlobalJob,
@@ -13,13 +20,6 @@ import {
   type Task,
   TaskState,
 } from '#proto/gen/swarm';
-import { isOfIteration } from '#proto/model/revision/iteration';
-import {
-  conditions,
-  type Dependency,
-  formatDependencies,
-} from '#proto/model/settings/dependencies';
-import { observedState } from '#proto/model/task-state';
 import { type Behaviour, type ServiceChange, TestCluster } from '../../testing/test-cluster.ts';
 
 const nodeIds = ['n1', 'n2'] as const;

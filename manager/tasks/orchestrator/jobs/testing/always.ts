@@ -4,6 +4,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { unreachable } from '#lib/assert';
+import { observedState } from '#model/base/task-state';
+import { isOfIteration } from '#model/service/iteration';
 import { Duration } from '#proto/gen/google';
 import {
   GlobalJob,
@@ -15,8 +17,6 @@ import {
   type ServiceSpec,
   TaskState,
 } from '#proto/gen/swarm';
-import { isOfIteration } from '#proto/model/revision/iteration';
-import { observedState } from '#proto/model/task-state';
 import { type Behaviour, TestCluster } from '../../testing/test-cluster.ts';
 
 const nodeIds = ['n1', 'n2', 'n3'] as const;

@@ -6,6 +6,8 @@ import { addCluster, context, createFixture, serviceSpec } from '#manager/contro
 import type { ControlHandlers } from '#manager/control/types';
 import { listRevisions } from '#manager/state/history/revisions';
 import type { MemoryStore } from '#manager/state/store/store';
+import { ownLevel } from '#model/levels/table';
+import { isStandby } from '#model/release/release';
 import {
   ContainerSpec,
   CreateServiceRequest,
@@ -21,8 +23,6 @@ import {
   UpdateServiceRequest,
   UpdateServiceRequestRollback,
 } from '#proto/gen/swarm';
-import { ownLevel } from '#proto/model/levels/table';
-import { isStandby } from '#proto/model/release/release';
 import { isActive } from '../../task.ts';
 import { TestCluster } from '../../testing/test-cluster.ts';
 

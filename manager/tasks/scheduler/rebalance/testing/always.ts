@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '#lib/random';
+import { replicasOf } from '#model/service/defaults';
 import {
   NodeSpecAvailability,
   NodeStatusState,
@@ -11,7 +12,6 @@ import {
   UpdateConfigFailureAction,
   UpdateConfigUpdateOrder,
 } from '#proto/gen/swarm';
-import { replicasOf } from '#proto/model/spec-defaults';
 import { RebalanceCluster } from './rebalance-cluster.ts';
 
 const nodeIds = ['a', 'b', 'c'];

@@ -3,8 +3,8 @@ import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import { LeaderLoop } from '#manager/state/loop/leader-loop';
 import { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
+import { finishedRebalance, isRebalancing, startedRebalance } from '#model/scaling/rebalance';
 import { type RebalanceStatus, RebalanceStatusState, type Service } from '#proto/gen/swarm';
-import { finishedRebalance, isRebalancing, startedRebalance } from '#proto/model/scaling/rebalance';
 import { Rebalancer } from '../rebalancer.ts';
 
 export class RebalanceCluster extends TestCluster {

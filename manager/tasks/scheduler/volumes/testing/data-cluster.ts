@@ -11,6 +11,13 @@ import { createTestStore } from '#manager/state/store/testing/test-store';
 import type { Store, WriteTx } from '#manager/state/store/types';
 import { Orchestrator } from '#manager/tasks/orchestrator/orchestrator';
 import { settleLostTasks } from '#manager/tasks/orchestrator/restart/returned-node';
+import { isTerminal, observedState } from '#model/base/task-state';
+import { durationOfMs, timestampOfMs } from '#model/base/time';
+import { clusterName } from '#model/cluster/defaults';
+import { ownLevel } from '#model/levels/table';
+import { newJobStatus, updatedJobStatus } from '#model/schedule/status';
+import { settings as labelSettings } from '#model/settings/table';
+import { namesOn } from '#model/volumes/names';
 import {
   Annotations,
   Cluster,
@@ -41,13 +48,6 @@ import {
   UpdateConfigUpdateOrder,
   VolumeSupport,
 } from '#proto/gen/swarm';
-import { clusterName } from '#proto/model/cluster-defaults';
-import { ownLevel } from '#proto/model/levels/table';
-import { newJobStatus, updatedJobStatus } from '#proto/model/schedule/status';
-import { settings as labelSettings } from '#proto/model/settings/table';
-import { isTerminal, observedState } from '#proto/model/task-state';
-import { durationOfMs, timestampOfMs } from '#proto/model/time';
-import { namesOn } from '#proto/model/volumes/names';
 import { Scheduler } from '../../scheduler.ts';
 
 export class Host {

@@ -1,6 +1,9 @@
 /** Plays the leader's part of operations on the volumes of a `DataCluster`, one phase at a time. */
 import { must } from '#lib/assert';
 import { handOver } from '#manager/state/places/hand-over';
+import { timestampOfMs } from '#model/base/time';
+import { putOperation, volumeNamesOf } from '#model/volumes/operations';
+import { putTracked, trackedOn } from '#model/volumes/tracked';
 import {
   OperationVolume,
   TrackedVolume,
@@ -8,9 +11,6 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { timestampOfMs } from '#proto/model/time';
-import { putOperation, volumeNamesOf } from '#proto/model/volumes/operations';
-import { putTracked, trackedOn } from '#proto/model/volumes/tracked';
 import type { DataCluster } from './data-cluster.ts';
 
 export function operationOf(fromNodeId: string, toNodeId: string, names = ['db']): VolumeOperation {

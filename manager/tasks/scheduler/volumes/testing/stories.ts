@@ -1,8 +1,8 @@
 /** Tests that begin with a database on node a of a `DataCluster`. */
 import { test } from 'node:test';
+import { observedState } from '#model/base/task-state';
+import { errorWithVolumeNote } from '#model/volumes/replica-volumes';
 import { NodeSpecAvailability, TaskState } from '#proto/gen/swarm';
-import { observedState } from '#proto/model/task-state';
-import { errorWithVolumeNote } from '#proto/model/volumes/replica-volumes';
 import { DataCluster, type Settings } from './data-cluster.ts';
 
 const { ACTIVE, DRAIN } = NodeSpecAvailability;

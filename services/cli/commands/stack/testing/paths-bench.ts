@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach } from 'node:test';
 import { must } from '#lib/assert';
+import { piecesOf } from '#model/files/carried';
+import { ownLevel } from '#model/levels/table';
 import type { CarriedVolumeState, InspectMountsRequest } from '#proto/gen/shoal';
 import {
   type ContainerSpec,
@@ -11,8 +13,6 @@ import {
   NodeDescription,
   NodeVolume,
 } from '#proto/gen/swarm';
-import { piecesOf } from '#proto/model/files/carried';
-import { ownLevel } from '#proto/model/levels/table';
 import { Harness, type Loose } from '#services/api/testing/harness';
 import { managerId, workerId } from '#services/api/testing/objects';
 import { type Outcome, shoal } from '../../../testing/shoal.ts';

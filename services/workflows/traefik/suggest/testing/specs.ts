@@ -1,5 +1,5 @@
 /** Specs of Traefik and of the services behind it. */
-import type { Labels } from '#proto/model/settings/table';
+import type { Labels } from '#model/settings/table';
 import type { ServiceSpecJson } from '#services/api-types/specs';
 
 /** Its entry points `web` and `websecure` are public, and `admin` is not. */

@@ -2,6 +2,9 @@
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { usersOf } from '#machine/volumes/volume-users';
+import { backupTargets } from '#model/backups/targets';
+import { durationOfMs } from '#model/base/time';
+import { openOperations } from '#model/volumes/operations';
 import {
   Annotations,
   BackupTargetSpec,
@@ -17,9 +20,6 @@ import {
   type Secret,
   SecretSpec,
 } from '#proto/gen/swarm';
-import { backupTargets } from '#proto/model/backups/targets';
-import { durationOfMs } from '#proto/model/time';
-import { openOperations } from '#proto/model/volumes/operations';
 import { pick } from '../../../world/world.ts';
 import type { SimCluster } from '../../cluster.ts';
 import type { SimHost } from '../../host.ts';

@@ -4,13 +4,13 @@
  */
 import type { ContainerRequest, ExitStatus } from '#machine/runtime/types';
 import type { ReadTx } from '#manager/state/store/types';
+import { openOperations, verbOf } from '#model/volumes/operations';
 import {
   type Task,
   type VolumeOperation,
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { openOperations, verbOf } from '#proto/model/volumes/operations';
 import type { SimCluster } from '../../cluster.ts';
 import type { SimHost } from '../../host.ts';
 import { nodeChanges } from '../members.ts';

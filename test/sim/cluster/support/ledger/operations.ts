@@ -1,5 +1,6 @@
 /** Follows the moves, restores and backups in the store, and says which tasks they may affect. */
 import type { ReadTx } from '#manager/state/store/types';
+import { volumeOperations } from '#model/volumes/operations';
 import {
   type Node,
   NodeSpecAvailability,
@@ -8,7 +9,6 @@ import {
   VolumeOperationKind,
   VolumeOperationPhase,
 } from '#proto/gen/swarm';
-import { volumeOperations } from '#proto/model/volumes/operations';
 import type { SimCluster } from '../../cluster.ts';
 import { taskLog } from '../task-log.ts';
 import { folderOf } from '../volumes.ts';

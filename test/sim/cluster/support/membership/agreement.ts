@@ -1,8 +1,8 @@
 /** After the faults: the store, the Raft group, and each host's daemon and disk agree. */
 import type { Manager } from '#manager/manager';
 import type { TableName } from '#manager/state/store/types';
+import { deepEqual } from '#model/base/equal';
 import { NodeRole, NodeStatusState } from '#proto/gen/swarm';
-import { deepEqual } from '#proto/model/equal';
 import type { SimCluster } from '../../cluster.ts';
 import type { SimHost } from '../../host.ts';
 import { certificateOf, infoOf, managerFileOf } from './host-facts.ts';

@@ -1,7 +1,7 @@
 /** What must hold at all times about roles, availability and what nodes say of themselves. */
 import type { Commit, ReadTx } from '#manager/state/store/types';
+import { formerHeartbeatMs, heartbeatSettingMs } from '#model/cluster/heartbeat';
 import { NodeRole, NodeSpecAvailability, NodeStatusState, TaskState } from '#proto/gen/swarm';
-import { formerHeartbeatMs, heartbeatSettingMs } from '#proto/model/heartbeat';
 import type { SentMessage } from '../../../world/transport/stacks.ts';
 import type { SimCluster } from '../../cluster.ts';
 import { checkPeriodMs } from '../../feature.ts';

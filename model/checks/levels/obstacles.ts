@@ -1,0 +1,29 @@
+/** Finds what the swarm uses now, and a manager that lacks the feature would break as the leader. */
+import type { ClusterView } from '../../alerts/records.ts';
+import type { Feature } from '../../levels/table.ts';
+import { publicPathEnds, publicTrafficOf } from '../../network/public-traffic.ts';
+import type { NodeView } from '../../node/conditions.ts';
+
+export type SwarmView = ClusterView & NodeView;
+
+/** What the swarm does with the feature, or false if it does not use it. */
+type Obstacle = (view: SwarmView) => string | false;
+
+const obstacles: Partial<Record<Feature, Obstacle>> = {
+  encryptedPaths: (view) =>
+    publicTrafficOf(view.cluster.all()[0]) === 'encrypted' &&
+    publicPathEnds(view.node.all()).length > 0 &&
+    'the swarm encrypts its traffic on public addresses',
+};
+
+/** Completes "cannot become a manager" if the node lacks a feature that the swarm uses now. */
+export function obstacleFor(
+  view: SwarmView,
+  isLacking: (feature: Feature) => boolean,
+): string | undefined {
+  for (const [feature, obstacle] of Object.entries(obstacles)) {
+    const use = isLacking(feature as Feature) && obstacle(view);
+    if (use !== false) return `: ${use}, which its version would ignore`;
+  }
+  return undefined;
+}

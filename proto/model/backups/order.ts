@@ -1,8 +1,0 @@
-/** Lets a stored backup be compared with snapshots. */
-import type { Snapshot } from '#lib/restic/types';
-import type { Backup } from '#proto/gen/swarm';
-import { msOfTimestamp } from '../time.ts';
-
-export function orderedOf({ time, order }: Backup): Pick<Snapshot, 'timeMs' | 'order'> {
-  return { timeMs: msOfTimestamp(time), ...(order > 0 && { order }) };
-}
