@@ -23,7 +23,7 @@ type Entry = readonly [name: string, value: string];
 type Entries = readonly Entry[];
 
 const entryOf = (name: string): Entry => [name, `services/${name}/main.ts`];
-const helperOf = (name: string): Entry => [name, `services/helpers/${name}.ts`];
+const helperOf = (name: string): Entry => [name, `services/daemon/helpers/${name}.ts`];
 
 /** One chunk, because it can read no more chunks once it has given up root. */
 const gitDeploy: Entry = ['git-deploy', 'services/workflows/git-deploy/main.ts'];

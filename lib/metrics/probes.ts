@@ -1,7 +1,7 @@
 /**
  * The places where the daemon measures how long an operation takes. As with a diagnostics channel
  * of Node.js, a probe does nothing without a subscriber, and the measured code does not depend on
- * one. `services/metrics` subscribes.
+ * one. `services/daemon/metrics` subscribes.
  */
 import type { Clock } from '../clock.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { describe, test } from 'node:test';
-import { makeImage } from '#services/api/testing/objects';
+import { makeImage } from '#services/daemon/api/testing/objects';
 import { parsePlatform } from '../images/registry-client/platform.ts';
 import type { Images } from '../images/types.ts';
 import { findBaseImage } from './base-images.ts';

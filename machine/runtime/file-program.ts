@@ -23,6 +23,6 @@ export function startFileProgram(root: FileHandle): ChildProcess {
 export function helperArguments(name: 'files' | 'output'): string[] {
   const { url } = import.meta;
   if (!url.endsWith('.ts')) return [fileURLToPath(new URL(`../${name}/main.js`, url))];
-  const main = fileURLToPath(new URL(`../../services/helpers/${name}.ts`, url));
+  const main = fileURLToPath(new URL(`../../services/daemon/helpers/${name}.ts`, url));
   return ['--conditions=source', main];
 }

@@ -623,7 +623,7 @@ export declare function readNodeEvent(reader: Reader, end: number): NodeEvent;
 export declare function writeNodeEvent(message: NodeEvent, writer: Writer): Writer;
 
 export interface RunTakeoverStepRequest {
-  /** A method of `NodeSteps` in services/takeover/node/steps.ts. */
+  /** A method of `NodeSteps` in services/daemon/takeover/steps.ts. */
   readonly step: string;
   /** Its request, as JSON. */
   readonly request: Uint8Array;

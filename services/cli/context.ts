@@ -4,16 +4,16 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { Command } from 'commander';
 import { pause, systemClock } from '#lib/clock';
-import { Client } from '#services/client/client';
-import type { Environment } from '#services/client/contexts';
-import { endpointOf } from '#services/client/endpoint';
-import type { DeployContext } from '#services/deploy/context';
-import type { MachineReader } from '#services/doctor/read/machine';
-import { systemConsole } from '#services/terminal/console';
-import type { TerminalContext } from '#services/terminal/context';
-import { openOutput } from '#services/terminal/open';
-import { runWith } from '#services/terminal/run-with';
-import type { Output } from '#services/terminal/streams';
+import { Client } from '#services/shared/client/client';
+import type { Environment } from '#services/shared/client/contexts';
+import { endpointOf } from '#services/shared/client/endpoint';
+import type { DeployContext } from '#services/workflows/deploy/context';
+import type { MachineReader } from './doctor/read/machine.ts';
+import { systemConsole } from './terminal/console.ts';
+import type { TerminalContext } from './terminal/context.ts';
+import { openOutput } from './terminal/open.ts';
+import { runWith } from './terminal/run-with.ts';
+import type { Output } from './terminal/streams.ts';
 
 export interface Context
   extends TerminalContext,
@@ -58,7 +58,7 @@ export async function makeContext(program: Command, env: Environment): Promise<C
     sleep: (ms, signal) => pause(systemClock, ms, signal),
     input: () => process.stdin,
     console: () => systemConsole,
-    machine: async () => (await import('#services/doctor/read/machine')).localMachine,
+    machine: async () => (await import('./doctor/read/machine.ts')).localMachine,
     runWith,
     variable: (name) => process.env[name],
     onInterrupt: (callback) => {

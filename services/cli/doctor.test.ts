@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseNftRuleset } from '#machine/network/firewall/parse-nft';
-import { healthyMachine, idleInfo } from '#services/doctor/testing/machine';
-import { ufwRules } from '#services/doctor/testing/rulesets';
+import { healthyMachine, idleInfo } from './doctor/testing/machine.ts';
+import { ufwRules } from './doctor/testing/rulesets.ts';
 import { shoal } from './testing/shoal.ts';
 
 const answers = { 'GET /info': { body: idleInfo } };

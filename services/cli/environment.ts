@@ -1,6 +1,6 @@
 /** Reads the variables that `--env` and `--env-file` take from the user's machine. */
 import { readTextFile } from '#lib/files/read-text';
-import { envEntry, envFileWarnings, parseEnvFile } from '../parse/env-file.ts';
+import { envEntry, envFileWarnings, parseEnvFile } from '#services/shared/parse/env-file';
 import type { Context } from './context.ts';
 
 /** Returns `NAME=VALUE` entries: first those of the files, then the given ones. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Command } from 'commander';
-import { ApiError } from '#services/client/api';
+import { ApiError } from '#services/shared/client/api';
 import type { Context } from './context.ts';
 import { run as runLine } from './run.ts';
 import { shoal } from './testing/shoal.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { context as call, createFixture } from '#manager/control/testing/fixture';
 import { ownLevel } from '#model/levels/table';
-import { Site } from '#services/api/access/testing/site';
+import { Site } from '#services/daemon/api/access/testing/site';
 import { shoal } from './testing/shoal.ts';
 
 async function startSite(t: TestContext): Promise<Site> {

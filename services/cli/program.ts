@@ -1,8 +1,8 @@
 /** The program `shoal`: its global options, and the commands that its arguments need. */
 
 import { type Command, Option } from 'commander';
-import type { Environment } from '#services/client/contexts';
-import { defaultHost } from '#services/client/endpoint';
+import type { Environment } from '#services/shared/client/contexts';
+import { defaultHost } from '#services/shared/client/endpoint';
 import { ShoalCommand } from './command.ts';
 import { type Context, makeContext } from './context.ts';
 import { Overview } from './overview.ts';

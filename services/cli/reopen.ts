@@ -2,8 +2,8 @@
 
 import type { IncomingMessage } from 'node:http';
 import { messageOf } from '#lib/errors';
-import { ApiError, type CallOptions } from '#services/client/api';
-import { type Retry, retrying, type Time } from '#services/client/wait';
+import { ApiError, type CallOptions } from '#services/shared/client/api';
+import { type Retry, retrying, type Time } from '#services/shared/client/wait';
 import type { Context } from './context.ts';
 
 /** Long enough for an upgrade of the daemon, or a quick reboot. */

@@ -6,7 +6,7 @@ import { type Command, CommanderError } from 'commander';
 import { systemClock } from '#lib/clock';
 import { messageOf } from '#lib/errors';
 import { Exit } from '#lib/process/exit';
-import { ApiError } from '#services/client/api';
+import { ApiError } from '#services/shared/client/api';
 import type { Context } from './context.ts';
 
 /** A quoted or bracketed `docker` command that `shoal` has, too. */

@@ -41,23 +41,22 @@ import { logCopiesIn } from '#manager/state/history/logs/copies';
 import { messagesOf } from '#model/reasons/lacks';
 import { stopGraceMs } from '#model/service/defaults';
 import type { AgentService, VerificationsResponse } from '#proto/gen/shoal';
-import { ApiServer } from '#services/api/api';
-import type { Backend, EngineInfo, VolumeInfo } from '#services/api/backend';
-import { serveNodeEvents } from '#services/api/events/node-calls';
-import { listeningSockets } from '#services/api/http/unix-table';
-import { inspectionCalls } from '#services/api/routes/node/volume-facts';
-import { removalCalls } from '#services/api/routes/node/volume-removal';
-import { type Flags, inheritedSockets } from '#services/settings/flags';
-import type { NatsArchive } from '../nats/archive.ts';
-import { IdentityFiles } from '../node/identity/files.ts';
-import { NodeLock } from '../node/lock/node-lock.ts';
-import { namespacePrefix, netnsDirectory, pathsOf } from '../node/paths.ts';
-import { SwarmBackend } from '../node/swarm-backend.ts';
-import { UsageRecorder } from '../usage/recorder.ts';
+import { namespacePrefix, netnsDirectory, pathsOf } from '#services/shared/host/paths';
+import { ApiServer } from './api/api.ts';
+import type { Backend, EngineInfo, VolumeInfo } from './api/backend.ts';
+import { serveNodeEvents } from './api/events/node-calls.ts';
+import { listeningSockets } from './api/http/unix-table.ts';
+import { inspectionCalls } from './api/routes/node/volume-facts.ts';
+import { removalCalls } from './api/routes/node/volume-removal.ts';
 import { SystemGit } from './git/runner.ts';
 import { leaderNetworksOf } from './leader-networks.ts';
+import type { NatsArchive } from './nats/archive.ts';
+import { IdentityFiles } from './node/identity/files.ts';
+import { NodeLock } from './node/lock/node-lock.ts';
+import { SwarmBackend } from './node/swarm-backend.ts';
 import { dockerGuard, NodeTakeover } from './node-takeover.ts';
 import { openArchive } from './open-archive.ts';
+import { type Flags, inheritedSockets } from './options/flags.ts';
 import { type ApiSockets, chooseSockets, unsharedPaths, withPaths } from './process/api-sockets.ts';
 import { socketGroupId } from './process/group.ts';
 import { readMachine } from './process/machine.ts';
@@ -66,6 +65,7 @@ import { stopContainers } from './process/stop-containers.ts';
 import { AutoPrune, type AutoPruneDeps } from './prune/auto-prune.ts';
 import { findUnused } from './prune/find-unused.ts';
 import { resolverProcessOf } from './resolver-program.ts';
+import { UsageRecorder } from './usage-history/recorder.ts';
 
 export interface DaemonDeps
   extends Pick<MachineDeps, 'clock' | 'random' | 'log' | 'disk' | 'environment'> {
@@ -235,7 +235,7 @@ export class Daemon {
   async #serveMetrics(version: string, { runtime }: Machine, swarm: SwarmBackend): Promise<void> {
     const address = this.#flags.metricsAddr;
     if (address === undefined) return;
-    const { serveMetrics } = await import('../metrics/metrics.ts');
+    const { serveMetrics } = await import('./metrics/metrics.ts');
     this.#stopMetrics = await serveMetrics({ address, version }, { ...this.#deps, runtime, swarm });
   }
 

@@ -15,11 +15,11 @@ import { raiseOwnPriority } from '#lib/process/priority';
 import { systemRandom } from '#lib/random';
 import { readVersion } from '#lib/version';
 import { removeDaemonRecord, resolverFiles } from '#machine/network/resolver/process/files';
-import { type LoadedOptions, loadOptions } from '#services/settings/load';
-import { parseCommandLine, type Values } from '#services/settings/options';
-import { usage } from '#services/settings/usage';
 import { Daemon, type DaemonDeps } from './daemon.ts';
 import { migrateFiles } from './migration/migrate-files.ts';
+import { type LoadedOptions, loadOptions } from './options/load.ts';
+import { parseCommandLine, type Values } from './options/options.ts';
+import { usage } from './options/usage.ts';
 import { claimDataRoot } from './process/data-format.ts';
 import { returnFreeMemory } from './process/free-memory.ts';
 import { claimPidfile, releasePidfile } from './process/pidfile.ts';
@@ -51,7 +51,7 @@ function optionAdopter(
   const turns = new Limiter(1);
   return (request) =>
     turns.run(async () => {
-      const { adoptIntoFile } = await import('#services/settings/adopt-file');
+      const { adoptIntoFile } = await import('./options/adopt-file.ts');
       const running = { commandLine, values, environment: process.env };
       const result = await adoptIntoFile(request, running, systemDisk);
       if (!result.isInEffect) restart();

@@ -2,9 +2,9 @@
 import type { CallOptions } from '#lib/rpc/types';
 import type { RefuseDockerUsers } from '#machine/containers/mounts';
 import type { RunTakeoverStepRequest, RunTakeoverStepResponse } from '#proto/gen/shoal';
-import type { GuardDeps } from '#services/takeover/node/guard';
-import type { LocalDeps } from '#services/takeover/node/local';
-import type { StepServer } from '#services/takeover/node/step-server';
+import type { GuardDeps } from './takeover/guard.ts';
+import type { LocalDeps } from './takeover/local.ts';
+import type { StepServer } from './takeover/step-server.ts';
 
 export class NodeTakeover {
   readonly #deps: LocalDeps;
@@ -18,7 +18,7 @@ export class NodeTakeover {
     request: RunTakeoverStepRequest,
     { signal = new AbortController().signal }: CallOptions = {},
   ): AsyncGenerator<RunTakeoverStepResponse> {
-    this.#server ??= import('#services/takeover/node/local').then(({ localStepServer }) =>
+    this.#server ??= import('./takeover/local.ts').then(({ localStepServer }) =>
       localStepServer(this.#deps),
     );
     yield* (await this.#server).run(request, signal);
@@ -27,7 +27,7 @@ export class NodeTakeover {
 
 export function dockerGuard(deps: GuardDeps): RefuseDockerUsers {
   return async (volumes, ownNames) => {
-    const { refuseDockerUsers } = await import('#services/takeover/node/guard');
+    const { refuseDockerUsers } = await import('./takeover/guard.ts');
     await refuseDockerUsers(volumes, ownNames, deps);
   };
 }

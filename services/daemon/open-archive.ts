@@ -3,10 +3,10 @@ import { hostname } from 'node:os';
 import { readKernelFile } from '#lib/linux/kernel-files';
 import { watchUsage } from '#machine/containers/stats/watch-usage';
 import type { Runtime } from '#machine/runtime/types';
-import { type ArchiveDeps, NatsArchive } from '../nats/archive.ts';
-import type { NodeState } from '../nats/senders.ts';
-import type { NatsOptions } from '../nats/settings.ts';
-import type { SwarmBackend } from '../node/swarm-backend.ts';
+import { type ArchiveDeps, NatsArchive } from './nats/archive.ts';
+import type { NatsOptions } from './nats/options.ts';
+import type { NodeState } from './nats/senders.ts';
+import type { SwarmBackend } from './node/swarm-backend.ts';
 
 interface ArchiveParts extends Pick<ArchiveDeps, 'clock' | 'random' | 'log'> {
   readonly runtime: Runtime;
@@ -28,7 +28,7 @@ export async function openArchive(
   { clock, random, log, runtime }: ArchiveParts,
 ): Promise<NatsArchive | undefined> {
   if (settings === undefined) return undefined;
-  const { checkFiles, connector } = await import('../nats/client/connect.ts');
+  const { checkFiles, connector } = await import('./nats/client/connect.ts');
   await checkFiles(settings);
   return new NatsArchive(
     { settings, hostname: hostname() },

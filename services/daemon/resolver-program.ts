@@ -14,10 +14,7 @@ export function resolverProcessOf(execRoot: string): ResolverProcessSettings {
 
 function installedProgram(execRoot: string): ResolverProgram {
   const isSource = import.meta.url.endsWith('.ts');
-  const main = new URL(
-    isSource ? '../helpers/resolver.ts' : '../resolver/main.js',
-    import.meta.url,
-  );
+  const main = new URL(isSource ? './helpers/resolver.ts' : '../resolver/main.js', import.meta.url);
   const path = fileURLToPath(main);
   const conditions = isSource ? ['--conditions=source'] : [];
   const stamps = [process.execPath, path].map((file) => {

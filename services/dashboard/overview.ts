@@ -3,8 +3,8 @@
  * rows that change. Rows contain no environment, credentials or data. Times are in milliseconds
  * since 1970.
  */
-import type { ReleaseJson } from '#services/api-types/edge';
-import type { AutoscaleStatusJson } from '#services/api-types/scaling';
+import type { ReleaseJson } from '#services/shared/api-types/edge';
+import type { AutoscaleStatusJson } from '#services/shared/api-types/scaling';
 
 export interface NamedRow {
   readonly ID: string;

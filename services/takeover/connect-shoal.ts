@@ -1,8 +1,8 @@
 /** Connects to the shoald of this machine, where DOCKER_HOST may still name Docker's socket. */
 
 import { ShoalError } from '#lib/errors';
-import { Client } from '#services/client/client';
-import { defaultHost } from '#services/client/endpoint';
+import { Client } from '#services/shared/client/client';
+import { defaultHost } from '#services/shared/client/endpoint';
 import type { TakeoverContext } from './context.ts';
 
 async function isShoal(client: Client): Promise<boolean> {

@@ -3,7 +3,7 @@
  * before the first change, so that a repeated run needs no Engine.
  */
 import { messageOf } from '#lib/errors';
-import type { NodeSteps } from './node/steps.ts';
+import type { NodeSteps } from '#services/daemon/takeover/steps';
 import type { TakeoverRecord, Versioned } from './record.ts';
 import type { ShoalTakeover } from './shoal.ts';
 

@@ -1,5 +1,5 @@
 /** The progress of a takeover, which Shoal's store keeps, so that every command can be repeated. */
-import type { PublishedPort, Replica, SavedContainer } from './node/steps.ts';
+import type { PublishedPort, Replica, SavedContainer } from '#services/daemon/takeover/steps';
 import type { Group } from './plan/types.ts';
 
 export interface TakeoverRecord {

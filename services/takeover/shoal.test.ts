@@ -42,12 +42,12 @@ import {
   TaskStatus,
   UpdateClusterRequest,
 } from '#proto/gen/swarm';
-import { Harness } from '#services/api/testing/harness';
-import { clusterId, makeNode, workerId } from '#services/api/testing/objects';
 import { shoal as cli } from '#services/cli/testing/shoal';
-import { Client } from '#services/client/client';
-import { Observer } from '#services/deploy/wait/observe';
-import { Watch } from '#services/deploy/wait/watch';
+import { Harness } from '#services/daemon/api/testing/harness';
+import { clusterId, makeNode, workerId } from '#services/daemon/api/testing/objects';
+import { Client } from '#services/shared/client/client';
+import { Observer } from '#services/workflows/deploy/wait/observe';
+import { Watch } from '#services/workflows/deploy/wait/watch';
 import type { GroupPhase, GroupRecord } from './record.ts';
 import { ShoalTakeover } from './shoal.ts';
 

@@ -1,7 +1,7 @@
 /** The takeover as Shoal's managers keep it: its records, and their copy of Docker's objects. */
 import { StoreSnapshot } from '#proto/gen/swarm';
-import type { Client } from '#services/client/client';
-import type { Comparison } from './node/steps.ts';
+import type { Comparison } from '#services/daemon/takeover/steps';
+import type { Client } from '#services/shared/client/client';
 import type { GroupRecord, TakeoverRecord, Versioned } from './record.ts';
 
 const root = '/shoal/v1/takeover';

@@ -6,7 +6,7 @@ import {
   type Settings,
   simulate,
 } from '#manager/tasks/autoscale/testing/simulation';
-import { renderTable } from '#services/terminal/table';
+import { renderTable } from '#services/cli/terminal/table';
 import type { BenchOptions } from '../measure/options.ts';
 
 const choices: Readonly<Record<keyof Settings, readonly number[]>> = {

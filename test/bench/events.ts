@@ -4,9 +4,9 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { EventJson, ServiceJson } from '#services/api-types/cluster';
 import { followEvents } from '#services/cli/commands/events/follow';
-import { Client } from '#services/client/client';
+import type { EventJson, ServiceJson } from '#services/shared/api-types/cluster';
+import { Client } from '#services/shared/client/client';
 import type { BenchOptions } from '../measure/options.ts';
 import type { Cluster } from './cluster/cluster.ts';
 import { shoalCluster } from './cluster/clusters.ts';

@@ -5,7 +5,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import type { DistributionJson } from '#services/api-types/node';
+import type { DistributionJson } from '#services/shared/api-types/node';
 import { mustRun } from '../e2e/support/command.ts';
 import { Lab } from '../e2e/support/lab.ts';
 import { labScript } from '../e2e/support/lab-folder.ts';

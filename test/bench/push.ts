@@ -3,7 +3,7 @@
  * `stack deploy --build` of the same files.
  */
 import { spawnSync } from 'node:child_process';
-import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import { EdgeLab, peerPort, publishedPort } from '../e2e/edge/edge-lab.ts';
 import { mustRun } from '../e2e/support/command.ts';
 import { GitServer } from '../e2e/support/git-server.ts';

@@ -1,5 +1,5 @@
 /** `npm run bench -- stacks`: deploys a stack with the docker client, beside Docker Swarm. */
-import type { TaskJson } from '#services/api-types/cluster';
+import type { TaskJson } from '#services/shared/api-types/cluster';
 import { mustRun } from '../e2e/support/command.ts';
 import { ratioAtMost } from '../measure/goal.ts';
 import type { BenchOptions } from '../measure/options.ts';

@@ -6,8 +6,8 @@ import { mergeHealthcheck } from '#machine/containers/health';
 import { containerRequestOf, recordOf } from '#machine/containers/standalone/creation';
 import { templateContextOf } from '#model/templates/expand';
 import { Driver, Network, NetworkAttachment, NodeDescription, Task } from '#proto/gen/swarm';
-import { createRequestOf } from '#services/api/convert/run/create';
-import { serviceSpec } from '#services/api/convert/spec/service-spec';
+import { createRequestOf } from '#services/daemon/api/convert/run/create';
+import { serviceSpec } from '#services/daemon/api/convert/spec/service-spec';
 
 interface Case {
   /** In the body of `POST /containers/create`. */

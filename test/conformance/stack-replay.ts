@@ -16,8 +16,8 @@ import { Orchestrator } from '#manager/tasks/orchestrator/orchestrator';
 import { Scheduler } from '#manager/tasks/scheduler/scheduler';
 import { expandTemplate, templateContextOf } from '#model/templates/expand';
 import { Annotations, NodeRole, type Task, TaskState } from '#proto/gen/swarm';
-import { Harness, type Loose, type Reply } from '#services/api/testing/harness';
-import { makeNode, makeTask } from '#services/api/testing/objects';
+import { Harness, type Loose, type Reply } from '#services/daemon/api/testing/harness';
+import { makeNode, makeTask } from '#services/daemon/api/testing/objects';
 
 export interface RecordedRequest {
   readonly path: string;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { usage } from '#services/settings/usage';
+import { usage } from '#services/daemon/options/usage';
 import { commandBlocks } from './commands.ts';
 import { labelBlocks } from './labels.ts';
 import { codeBlock } from './markdown.ts';

@@ -1,6 +1,6 @@
 /** The reference of the routes below `/shoal/v1`, from the API's table of routes. */
-import type { Route } from '#services/api/http/router';
-import { routeTable } from '#services/api/routes/table';
+import type { Route } from '#services/daemon/api/http/router';
+import { routeTable } from '#services/daemon/api/routes/table';
 import { code, table } from './markdown.ts';
 
 const prefix = '/shoal/v1/';

@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { passageChain } from '#machine/network/firewall/docker-rules';
 import { hostLink, hostTable } from '#machine/network/names';
 import { wireguardLink, wireguardTable } from '#machine/network/wireguard/numbers';
-import { namespacePrefix } from '#services/node/paths';
+import { namespacePrefix } from '#services/shared/host/paths';
 
 const root = join(import.meta.dirname, '..', '..');
 const commandDeadlineMs = 120_000;

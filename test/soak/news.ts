@@ -1,6 +1,6 @@
 /** The stack `news`, which follows a Git repository and serves a page from it. */
 import assert from 'node:assert/strict';
-import type { FollowedStacksJson } from '#services/api-types/git';
+import type { FollowedStacksJson } from '#services/shared/api-types/git';
 import type { FloatingAddress } from '../e2e/apps/floating-address.ts';
 import { type AppsLab, deadlineMs, domain } from '../e2e/apps/lab.ts';
 import { ask } from '../e2e/edge/client.ts';

@@ -6,7 +6,7 @@ import { systemClock } from '#lib/clock';
 import { systemRandom } from '#lib/random';
 import { createRoot } from '#lib/tls/certificate';
 import { generateKey } from '#lib/tls/keys';
-import { dayMs, issueServerPair } from '#services/api/access/tls/credentials';
+import { dayMs, issueServerPair } from '#services/daemon/api/access/tls/credentials';
 
 export interface PrivateServer {
   readonly server: Server;

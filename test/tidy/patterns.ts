@@ -7,7 +7,7 @@ import { analyse } from 'scslre';
 import type { Finding, Source } from './source.ts';
 
 /** What others send is read here, up to megabytes of it: the time must grow with the length only. */
-const linearOnly = /^(lib|proto|model|manager|services\/api)\//;
+const linearOnly = /^(lib|proto|model|manager|services\/daemon\/api)\//;
 
 function slowness(literal: string, path: string): string | undefined {
   const end = literal.lastIndexOf('/');

@@ -13,7 +13,7 @@ const exceptions = new Set([
   'manager/data/rebuild/recover.ts',
   'model/backups/shell.ts',
   'model/probes/common.ts',
-  'services/api/convert/run/image-changes.ts',
+  'services/daemon/api/convert/run/image-changes.ts',
   'services/dashboard/web/service/terminal-session.ts',
 ]);
 

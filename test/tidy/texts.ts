@@ -25,8 +25,8 @@ const exemptions: Readonly<Record<string, readonly string[]>> = {
     'lib/tls/plain-text.ts',
     'machine/plugins/host/mounts.ts',
     'machine/volumes/plugins/system-paths.ts',
-    'services/client/dial.ts',
-    'services/deploy/paths/read-only-advice.ts',
+    'services/shared/client/dial.ts',
+    'services/workflows/deploy/paths/read-only-advice.ts',
   ],
   'it only keeps a text from saying something twice': [
     'manager/nodes/relay/engine-logs/call.ts',
@@ -34,8 +34,8 @@ const exemptions: Readonly<Record<string, readonly string[]>> = {
     'services/cli/commands/route/route.ts',
     'services/cli/commands/service/history.ts',
     'services/cli/run.ts',
-    'services/deploy/wait/release.ts',
-    'services/service-spec/release-text.ts',
+    'services/workflows/deploy/wait/release.ts',
+    'services/shared/service-spec/release-text.ts',
   ],
 };
 

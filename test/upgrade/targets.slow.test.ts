@@ -9,8 +9,8 @@ import { systemClock } from '#lib/clock';
 import { removeTrees } from '#lib/disk/remove-trees';
 import { systemRandom } from '#lib/random';
 import { Bench, signal, skip } from '#lib/restic/testing/bench';
-import { planRebuild } from '#services/node/recovery/rebuild-state';
-import { fetchState } from '#services/node/recovery/target-state';
+import { planRebuild } from '#services/daemon/node/backups/rebuild-state';
+import { fetchState } from '#services/daemon/node/backups/target-state';
 
 const archives = join(import.meta.dirname, '../e2e/upgrade/testdata');
 

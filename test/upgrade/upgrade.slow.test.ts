@@ -29,14 +29,14 @@ import { defaultHeartbeatMs, heartbeatSettingMs } from '#model/cluster/heartbeat
 import { parseUnlockKey } from '#model/cluster/unlock-key';
 import { StoreSnapshot } from '#proto/gen/swarm';
 import { migrateFiles } from '#services/daemon/migration/migrate-files';
-import { IdentityFiles } from '#services/node/identity/files';
-import { nodeSealing } from '#services/node/identity/node-sealing';
-import { NodeLock } from '#services/node/lock/node-lock';
-import { RaftKeys } from '#services/node/lock/raft-keys';
-import { readNodeState } from '#services/node/node-state';
-import { pathsOf } from '#services/node/paths';
-import { openBackup } from '#services/node/recovery/backup-file';
-import { restoredState } from '#services/node/recovery/restored-state';
+import { openBackup } from '#services/daemon/node/backups/backup-file';
+import { IdentityFiles } from '#services/daemon/node/identity/files';
+import { nodeSealing } from '#services/daemon/node/identity/node-sealing';
+import { NodeLock } from '#services/daemon/node/lock/node-lock';
+import { RaftKeys } from '#services/daemon/node/lock/raft-keys';
+import { readNodeState } from '#services/daemon/node/node-state';
+import { restoredState } from '#services/daemon/node/recovery/restored-state';
+import { pathsOf } from '#services/shared/host/paths';
 import { assertKept } from './assert-kept.ts';
 import { SavedCluster, type SavedStore } from './saved-cluster.ts';
 

@@ -7,7 +7,7 @@ import { createHmac, hash, pbkdf2Sync } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, type TestContext } from 'node:test';
-import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import { Customers } from '../e2e/apps/clients/customers.ts';
 import { assertEachOnce } from '../e2e/apps/clients/writers.ts';
 import { exampleFile, password } from '../e2e/apps/lab.ts';

@@ -10,7 +10,7 @@ import { AuthService } from '#proto/gen/buildkit/filesync';
 import { BridgeSolveRequest, type Result } from '#proto/gen/buildkit/gateway';
 import type { Definition } from '#proto/gen/buildkit/llb';
 import { PolicyVerifierService } from '#proto/gen/buildkit/policy';
-import type { Backend } from '#services/api/backend';
+import type { Backend } from '#services/daemon/api/backend';
 import type { CacheRecord } from '../types.ts';
 import { arrivalWaitMs } from './arrivals.ts';
 import { jobsMax } from './connection.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { PruneRequest, SolveRequest, UsageRecord } from '#proto/gen/buildkit/control';
-import { networkOf, platformOf, tagOf } from '#services/api/routes/build/request';
+import { networkOf, platformOf, tagOf } from '#services/daemon/api/routes/build/request';
 import { keptBytesOf } from './cache.ts';
 import type { Options } from './option-values.ts';
 import { readOptions, type Wanted } from './options.ts';

@@ -29,7 +29,7 @@ import {
   UpdateStatus,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { makeNode } from '#services/api/testing/objects';
+import { makeNode } from '#services/daemon/api/testing/objects';
 import { eventsOf } from './derive.ts';
 
 function eventOf(change: Change): StoreEvent | undefined {

@@ -2,13 +2,13 @@
 import { type Clock, within } from '#lib/clock';
 import { messageOf } from '#lib/errors';
 import { isObject } from '#lib/objects';
-import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
-import type { RoutesJson } from '#services/api-types/edge';
-import type { InfoJson } from '#services/api-types/node';
-import { ApiError } from '#services/client/api';
-import { type Client, staleHeader } from '#services/client/client';
-import type { MachineReader } from '#services/doctor/read/machine';
-import type { FindingJson } from '#services/doctor/types';
+import type { ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import type { RoutesJson } from '#services/shared/api-types/edge';
+import type { InfoJson } from '#services/shared/api-types/node';
+import { ApiError } from '#services/shared/client/api';
+import { type Client, staleHeader } from '#services/shared/client/client';
+import type { MachineReader } from '../doctor/read/machine.ts';
+import type { FindingJson } from '../doctor/types.ts';
 import * as fields from './fields.ts';
 import type { AnyShape } from './shape.ts';
 

@@ -2,18 +2,19 @@
  * The fields that a bug report shows. A field that is not named here is left out. Use `keep` only
  * for what cannot have a secret, whatever a user or a program puts there.
  */
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import type { RoutesJson } from '#services/api-types/edge';
+
+import type { BackupStatusJson } from '#services/shared/api-types/backups';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import type { RoutesJson } from '#services/shared/api-types/edge';
 import type {
   ContainerSummaryJson,
   InfoJson,
   NetworkJson,
   NodeVolumeJson,
   VersionJson,
-} from '#services/api-types/node';
-import type { StatusJson, SwarmProblemJson } from '#services/api-types/status';
-import type { BackupStatusJson } from '#services/api-types/storage';
-import type { FindingJson } from '#services/doctor/types';
+} from '#services/shared/api-types/node';
+import type { StatusJson, SwarmProblemJson } from '#services/shared/api-types/status';
+import type { FindingJson } from '../doctor/types.ts';
 import { type AnyShape, keep, type Shape } from './shape.ts';
 
 export const version = {

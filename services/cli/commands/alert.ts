@@ -10,7 +10,7 @@ import type {
   AlertJson,
   AlertMuteJson,
   AlertsJson,
-} from '#services/api-types/alerts';
+} from '#services/shared/api-types/alerts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { type FormatFlags, formatOption } from '../output/format-option.ts';

@@ -4,9 +4,9 @@ import type { Command } from 'commander';
 import { readTextFile } from '#lib/files/read-text';
 import { withInterrupt } from '#lib/process/exit';
 import { parseDuration } from '#lib/text/duration';
-import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
-import { untilClear } from '#services/client/wait';
-import { Display } from '#services/deploy/wait/display';
+import type { NodeJson, SwarmJson } from '#services/shared/api-types/cluster';
+import { untilClear } from '#services/shared/client/wait';
+import { Display } from '#services/workflows/deploy/wait/display';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 

@@ -4,8 +4,8 @@ import { createReadStream } from 'node:fs';
 import { readAtMost } from '#lib/read-at-most';
 import { shortId } from '#lib/restic/problems';
 import { warningText } from '#lib/text/warning';
-import type { TargetRestoreJson } from '#services/api-types/target-restore';
-import { parseAt } from '#services/parse/backup-time';
+import type { TargetRestoreJson } from '#services/shared/api-types/target-restore';
+import { parseAt } from '#services/shared/parse/backup-time';
 import {
   type AddressFlags,
   ageOf,

@@ -3,8 +3,8 @@
 import { readFile } from 'node:fs/promises';
 import { decodeLoosely } from '#lib/text/text-file';
 import { warningText } from '#lib/text/warning';
-import { firstLineOf, isTyped, readSecret, readSecretBytes } from '#services/terminal/ask';
 import type { Context } from '../context.ts';
+import { firstLineOf, isTyped, readSecret, readSecretBytes } from '../terminal/ask.ts';
 
 export interface PassphraseFlags {
   readonly passphraseFile?: string;

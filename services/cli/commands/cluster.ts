@@ -6,14 +6,14 @@ import { type Command, Option } from 'commander';
 import type { Chunks } from '#lib/chunks';
 import { unlessMissing } from '#lib/errors';
 import { decodeLoosely } from '#lib/text/text-file';
-import { hasStatus } from '#services/client/api';
-import { saveFile } from '#services/client/save-file';
-import { withQuestions } from '#services/terminal/consent';
+import { hasStatus } from '#services/shared/client/api';
+import { saveFile } from '#services/shared/client/save-file';
 import type { RebuildFlags } from '#services/workflows/rebuild/flags';
 import type { RebuildContext } from '#services/workflows/rebuild/load';
 import { rebuild } from '#services/workflows/rebuild/rebuild';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
+import { withQuestions } from '../terminal/consent.ts';
 import { restoreFromTarget, type TargetFlags, targetRequestOf } from './cluster-from-target.ts';
 import {
   newPassphrase,

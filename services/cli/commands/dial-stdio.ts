@@ -1,6 +1,6 @@
 /** `shoal system dial-stdio`: the far end of an `ssh://` connection. */
 import type { Command } from 'commander';
-import { connectionError } from '#services/client/dial';
+import { connectionError } from '#services/shared/client/dial';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 

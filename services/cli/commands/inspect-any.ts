@@ -1,6 +1,6 @@
 /** `shoal inspect`: an object of any kind, by its name or id. */
 import { type Command, Option } from 'commander';
-import { hasStatus, type Json, path } from '#services/client/api';
+import { hasStatus, type Json, path } from '#services/shared/client/api';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { imagePath } from './image/names.ts';

@@ -1,8 +1,8 @@
 /** The flags of `logs` and `service logs`, and the stream that both print. */
 import type { Command } from 'commander';
-import { type CallOptions, chunksOf } from '#services/client/api';
-import { readFrames, readLines } from '#services/client/frames';
-import { parseTimestamp } from '../../parse/timestamp.ts';
+import { type CallOptions, chunksOf } from '#services/shared/client/api';
+import { readFrames, readLines } from '#services/shared/client/frames';
+import { parseTimestamp } from '#services/shared/parse/timestamp';
 import type { Context } from '../context.ts';
 
 export interface LogFlags {

@@ -4,7 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { allSettings, type Labels } from '#model/settings/table';
 import { Annotations, Node, NodeSpec } from '#proto/gen/swarm';
-import { Harness } from '#services/api/testing/harness';
+import { Harness } from '#services/daemon/api/testing/harness';
 import { type Outcome, shoal } from '../testing/shoal.ts';
 
 let api: Harness;

@@ -9,8 +9,8 @@ import {
   readRules,
   rulesText,
 } from '#model/settings/types/signatures';
-import type { ServiceJson } from '#services/api-types/cluster';
-import { hasStatus } from '#services/client/api';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
+import { hasStatus } from '#services/shared/client/api';
 import type { Context } from '../context.ts';
 
 export interface SignatureFlags {

@@ -9,16 +9,16 @@ import { defaultGatewayRange } from '#model/network/gateway-range';
 import { settings } from '#model/settings/table';
 import { dashboardAddress, originOf } from '#model/settings/types/dashboard-address';
 import { readRules } from '#model/settings/types/signatures';
-import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
-import type { InfoJson } from '#services/api-types/node';
-import type { StatusJson } from '#services/api-types/status';
-import { path } from '#services/client/api';
 import { pagePath } from '#services/dashboard/protocol';
-import { noteWithdrawn, requirePolicy } from '#services/deploy/service/policy';
-import { requireConsent } from '#services/terminal/consent';
+import type { NodeJson, SwarmJson } from '#services/shared/api-types/cluster';
+import type { InfoJson } from '#services/shared/api-types/node';
+import type { StatusJson } from '#services/shared/api-types/status';
+import { path } from '#services/shared/client/api';
+import { noteWithdrawn, requirePolicy } from '#services/workflows/deploy/service/policy';
 import { collect } from '../collect.ts';
 import { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
+import { requireConsent } from '../terminal/consent.ts';
 import { caCommand } from './ca.ts';
 import {
   addClusterFlags,

@@ -2,8 +2,8 @@
 
 import { ago, capitalize, ellipsis, shortId } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { hasEnded } from '#services/deploy/wait/convergence';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import { hasEnded } from '#services/workflows/deploy/wait/convergence';
 import type { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
 import { type Column, isTable, type ListOptions, printList } from '../output/list.ts';

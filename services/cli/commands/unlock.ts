@@ -2,11 +2,11 @@
 
 import { decodeLoosely } from '#lib/text/text-file';
 import { unlockKeyIn } from '#model/cluster/unlock-key';
-import type { SwarmJson } from '#services/api-types/cluster';
-import type { InfoJson } from '#services/api-types/node';
-import { isTyped, readSecret } from '#services/terminal/ask';
+import type { SwarmJson } from '#services/shared/api-types/cluster';
+import type { InfoJson } from '#services/shared/api-types/node';
 import type { ShoalCommand } from '../command.ts';
 import type { Context } from '../context.ts';
+import { isTyped, readSecret } from '../terminal/ask.ts';
 
 /** All that `swarm unlock-key` prints takes less than a hundredth of this. */
 const inputBytesMax = 64 * 1024;

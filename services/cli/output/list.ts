@@ -7,8 +7,8 @@ import { TemplateError } from '#lib/template/error';
 import { formatFunctions, headFunctions } from '#lib/template/functions';
 import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
-import type { Output, Table } from '#services/terminal/streams';
-import { renderTable } from '#services/terminal/table';
+import type { Output, Table } from '../terminal/streams.ts';
+import { renderTable } from '../terminal/table.ts';
 
 /** One column: its head, its name in templates, and the value for an item. */
 export interface Column<T> {

@@ -2,7 +2,7 @@
 
 import { isIPv6 } from 'node:net';
 import { compareNatural } from '#lib/text/natural';
-import type { PortStateJson } from '#services/api-types/cluster';
+import type { PortStateJson } from '#services/shared/api-types/cluster';
 
 interface PortRange {
   readonly protocol: string;

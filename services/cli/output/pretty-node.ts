@@ -3,7 +3,7 @@
 import { capitalize, timeText } from '#lib/text/human';
 import { humanMemory } from '#lib/text/memory';
 import { nanosPerCpu } from '#lib/time-units';
-import type { NodeJson } from '#services/api-types/cluster';
+import type { NodeJson } from '#services/shared/api-types/cluster';
 import { block, labelLines, lines, section } from './pretty.ts';
 
 /** Plugins by type: `Volume: local`. */

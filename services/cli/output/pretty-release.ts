@@ -5,8 +5,8 @@ import { optionName, optionSettings } from '#model/edge/option-labels';
 import { readStored } from '#model/settings/read';
 import { type Setting, settings } from '#model/settings/table';
 import { entriesOf } from '#model/settings/values';
-import type { ServiceJson } from '#services/api-types/cluster';
-import { figuresText, stepText } from '#services/service-spec/release-text';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
+import { figuresText, stepText } from '#services/shared/service-spec/release-text';
 import { block, type Line, lines, section } from './pretty.ts';
 
 export function prettyRoutes({ Spec: { Labels = {} } }: ServiceJson): string {

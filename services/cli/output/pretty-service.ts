@@ -7,9 +7,13 @@ import { nanosPerCpu } from '#lib/time-units';
 import { zeroTimeText } from '#model/base/time';
 import { settings } from '#model/settings/table';
 import { entriesOf } from '#model/settings/values';
-import type { JobScheduleJson, ServiceJson } from '#services/api-types/cluster';
-import type { ContainerSpecJson, ResourcesJson, UpdateConfigJson } from '#services/api-types/specs';
-import { shmPath } from '../../parse/mount.ts';
+import type { JobScheduleJson, ServiceJson } from '#services/shared/api-types/cluster';
+import type {
+  ContainerSpecJson,
+  ResourcesJson,
+  UpdateConfigJson,
+} from '#services/shared/api-types/specs';
+import { shmPath } from '#services/shared/parse/mount';
 import { block, labelLines, lines, section } from './pretty.ts';
 import { prettyFollowing, prettyRelease, prettyRoutes } from './pretty-release.ts';
 

@@ -1,6 +1,6 @@
 /** Answers of the daemon about backups and the operations on volumes, for tests of commands. */
-import type { BackupJson } from '#services/api-types/storage';
-import type { OperationJson, ReplicaJson } from '#services/api-types/volume-operations';
+import type { BackupJson } from '#services/shared/api-types/backups';
+import type { OperationJson, ReplicaJson } from '#services/shared/api-types/volume-operations';
 import type { Answer } from './shoal.ts';
 
 /** Two hours before the clock of the tests starts. */

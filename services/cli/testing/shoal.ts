@@ -10,16 +10,16 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { refusedAs } from '#model/reasons/refusals';
-import { refusalHeader } from '#services/api/http/writer';
-import { Client } from '#services/client/client';
-import { fakeReader } from '#services/doctor/testing/machine';
-import type { Machine } from '#services/doctor/types';
-import { openOutput } from '#services/terminal/open';
-import type { Stream } from '#services/terminal/screen/live';
+import { refusalHeader } from '#services/daemon/api/http/writer';
+import { Client } from '#services/shared/client/client';
 import type { RunWith } from '#services/workflows/context/context';
 import type { Context } from '../context.ts';
+import { fakeReader } from '../doctor/testing/machine.ts';
+import type { Machine } from '../doctor/types.ts';
 import { makeProgram } from '../program.ts';
 import { run } from '../run.ts';
+import { openOutput } from '../terminal/open.ts';
+import type { Stream } from '../terminal/screen/live.ts';
 
 const unknownPath = refusalHeader(refusedAs('unknown-path'));
 

@@ -15,7 +15,7 @@ import { complaintOf, gitCommand } from '#model/git/command';
 import { gitLimits } from '#model/git/limits';
 import { type GitOutcome, sandbox } from '#model/git/order';
 import { isFullRef } from '#model/git/spec';
-import type { ApiServer } from '#services/api/api';
+import type { ApiServer } from '#services/daemon/api/api';
 import { runInSandbox, withoutRoot } from './sandbox.ts';
 import { gitFiles } from './settings.ts';
 

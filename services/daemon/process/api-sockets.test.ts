@@ -4,8 +4,8 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { listeningSockets, parseListeningSockets } from '#services/api/http/unix-table';
-import { flagsFrom } from '#services/settings/testing/flags';
+import { listeningSockets, parseListeningSockets } from '#services/daemon/api/http/unix-table';
+import { flagsFrom } from '#services/daemon/options/testing/flags';
 import { chooseSockets, type InheritedSocket, unsharedPaths, withPaths } from './api-sockets.ts';
 
 const own: InheritedSocket = { fd: 3, path: '/run/shoal/docker.sock' };

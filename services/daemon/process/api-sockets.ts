@@ -3,8 +3,13 @@
  * daemon creates.
  */
 import { readlink } from 'node:fs/promises';
-import { type ListeningSocket, plainSocketPath } from '#services/api/http/unix-table';
-import { dockerSocket, type Flags, inheritedSockets, ownSocket } from '#services/settings/flags';
+import { type ListeningSocket, plainSocketPath } from '#services/daemon/api/http/unix-table';
+import {
+  dockerSocket,
+  type Flags,
+  inheritedSockets,
+  ownSocket,
+} from '#services/daemon/options/flags';
 
 export interface InheritedSocket {
   readonly fd: number;

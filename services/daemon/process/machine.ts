@@ -5,9 +5,9 @@ import { writeDurable } from '#lib/disk/durable';
 import { diskProblemOf } from '#lib/disk/problem';
 import { systemDisk } from '#lib/disk/system-disk';
 import type { Random } from '#lib/random';
-import type { EngineInfo } from '#services/api/backend';
-import { pathsOf } from '#services/node/paths';
-import type { Flags } from '#services/settings/flags';
+import type { EngineInfo } from '#services/daemon/api/backend';
+import type { Flags } from '#services/daemon/options/flags';
+import { pathsOf } from '#services/shared/host/paths';
 
 /** Node.js names for x86_64 and aarch64. */
 const architectures: Readonly<Record<string, string>> = { x64: 'x86_64', arm64: 'aarch64' };

@@ -15,9 +15,9 @@ import type { ImageStore } from '#machine/images/image-store';
 import type { Containers } from '#machine/runtime/types';
 import type { ImageNames } from '#proto/gen/shoal';
 import type { Task } from '#proto/gen/swarm';
-import { shortImageName } from '#services/api/convert/image';
-import type { EventHub } from '#services/api/events/hub';
-import { usedImageIds } from '#services/api/routes/image/users';
+import { shortImageName } from '#services/daemon/api/convert/image';
+import type { EventHub } from '#services/daemon/api/events/hub';
+import { usedImageIds } from '#services/daemon/api/routes/image/users';
 import { candidatesOf, excessBytes, idleMsMin, type Sweep, sweeps, usedPercent } from './plan.ts';
 
 /** A look at the disk costs two system calls. */

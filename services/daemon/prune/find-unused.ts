@@ -1,8 +1,8 @@
 /** Finds out which images of this node no service names. */
 import { ShoalError } from '#lib/errors';
 import type { ImageNames } from '#proto/gen/shoal';
-import type { LocalNodeState } from '#services/api/backend';
-import type { ManagerImages } from '#services/node/manager-images';
+import type { LocalNodeState } from '#services/daemon/api/backend';
+import type { ManagerImages } from '#services/daemon/node/manager-images';
 
 export interface Membership {
   readonly node: { readonly images: Pick<ManagerImages, 'findUnused'> } | undefined;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
-import type { EventJson } from '#services/api-types/cluster';
-import type { VolumeBackupJson } from '#services/api-types/storage';
+import type { VolumeBackupJson } from '#services/shared/api-types/backups';
+import type { EventJson } from '#services/shared/api-types/cluster';
 import { problem } from '../testing/rows.ts';
 import { leftOutOf, sortedVolumes, volumeBackupHealth, volumesOfServices } from './backups.ts';
 import { Cluster } from './cluster.ts';

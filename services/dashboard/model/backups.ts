@@ -1,6 +1,6 @@
 /** Sums up the backups of volumes and of the cluster's state in a word and a colour. */
-import type { BackupTargetJson, VolumeBackupJson } from '#services/api-types/storage';
-import type { OperationJson } from '#services/api-types/volume-operations';
+import type { BackupTargetJson, VolumeBackupJson } from '#services/shared/api-types/backups';
+import type { OperationJson } from '#services/shared/api-types/volume-operations';
 import type { ServiceRow } from '../overview.ts';
 import { type ProblemList, worstHealth } from './problems.ts';
 import { capitalized } from './text.ts';

@@ -1,5 +1,5 @@
 /** Collects the log of a deployment from the answers of the API. */
-import type { DeploymentLogJson } from '#services/api-types/deployments';
+import type { DeploymentLogJson } from '#services/shared/api-types/deployments';
 import { plainLine, type TextLine } from './log-parser.ts';
 
 export interface CollectedLog {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { PastDeploymentJson } from '#services/api-types/stacks';
+import type { PastDeploymentJson } from '#services/shared/api-types/stacks';
 import { deploymentHealth, describing, lastFailure, latest, withId } from './deployments.ts';
 
 function row(fields: Partial<PastDeploymentJson>): PastDeploymentJson {

@@ -1,6 +1,6 @@
 /** Names and selects the deployments of a stack. All lists are oldest first. */
-import type { PastDeploymentJson } from '#services/api-types/stacks';
-import { resultText } from '#services/service-spec/version-text';
+import type { PastDeploymentJson } from '#services/shared/api-types/stacks';
+import { resultText } from '#services/shared/service-spec/version-text';
 import { capitalized } from './text.ts';
 import type { Health } from './tone.ts';
 

@@ -1,6 +1,6 @@
 /** Describes an event of `/events` in a line. */
-import type { EventJson } from '#services/api-types/cluster';
-import { versionText } from '#services/service-spec/version-text';
+import type { EventJson } from '#services/shared/api-types/cluster';
+import { versionText } from '#services/shared/service-spec/version-text';
 import type { Cluster } from './cluster.ts';
 import { shortDigest, withoutDigest } from './text.ts';
 

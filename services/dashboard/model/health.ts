@@ -2,7 +2,7 @@
  * Sums up a service or a node in a word and a colour: its worst listed problem, or else what it is
  * doing. A state alone is never amber or red, and is green only if all tasks run.
  */
-import { abortCause, isBlueGreen } from '#services/service-spec/release-text';
+import { abortCause, isBlueGreen } from '#services/shared/service-spec/release-text';
 import type { NodeRow, ServiceRow, TaskRow } from '../overview.ts';
 import type { Cluster } from './cluster.ts';
 import { countHealth, type ProblemList, worstHealth } from './problems.ts';

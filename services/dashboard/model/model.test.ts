@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { frame } from '#services/api/http/frames';
-import type { EventJson } from '#services/api-types/cluster';
-import type { StatsJson } from '#services/api-types/tasks';
-import type { NodeUsageJson } from '#services/api-types/usage';
+import { frame } from '#services/daemon/api/http/frames';
+import type { EventJson } from '#services/shared/api-types/cluster';
+import type { StatsJson } from '#services/shared/api-types/tasks';
+import type { NodeUsageJson } from '#services/shared/api-types/usage';
 import type { ServiceRow, TaskRow } from '../overview.ts';
 import { byId, nodeRow, serviceRow, taskRow } from '../testing/rows.ts';
 import { Cluster } from './cluster.ts';

@@ -1,7 +1,7 @@
 /** The leader's list of problems, by object. Only it and backups make an object amber or red. */
-import type { RouteJson } from '#services/api-types/edge';
-import type { SwarmProblemJson } from '#services/api-types/status';
-import { routeName } from '#services/service-spec/route-text';
+import type { RouteJson } from '#services/shared/api-types/edge';
+import type { SwarmProblemJson } from '#services/shared/api-types/status';
+import { routeName } from '#services/shared/service-spec/route-text';
 import { capitalized, counted } from './text.ts';
 import type { Health } from './tone.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ReleaseJson, RouteJson } from '#services/api-types/edge';
-import { errorRateText } from '#services/service-spec/release-text';
+import type { ReleaseJson, RouteJson } from '#services/shared/api-types/edge';
+import { errorRateText } from '#services/shared/service-spec/release-text';
 import { problem, serviceRow } from '../testing/rows.ts';
 import { rollbackText } from './health.ts';
 import { ProblemList } from './problems.ts';

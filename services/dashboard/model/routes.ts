@@ -1,8 +1,8 @@
 /** Sums up routes and the steps of a release. */
 
-import type { ReleaseJson, RouteJson, RouteTrafficJson } from '#services/api-types/edge';
-import { isBlueGreen, stepTimeText } from '#services/service-spec/release-text';
-import { isFallbackRoute, isWaiting } from '#services/service-spec/route-text';
+import type { ReleaseJson, RouteJson, RouteTrafficJson } from '#services/shared/api-types/edge';
+import { isBlueGreen, stepTimeText } from '#services/shared/service-spec/release-text';
+import { isFallbackRoute, isWaiting } from '#services/shared/service-spec/route-text';
 import { type ProblemList, worstHealth } from './problems.ts';
 import { ageText, dueText } from './text.ts';
 import type { Health, Tone } from './tone.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ServiceJson } from '#services/api-types/cluster';
-import type { ContainerSpecJson } from '#services/api-types/specs';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
+import type { ContainerSpecJson } from '#services/shared/api-types/specs';
 import { settingsOf } from './settings.ts';
 
 function shown(container: Partial<ContainerSpecJson>): ReturnType<typeof settingsOf> {

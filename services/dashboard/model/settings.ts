@@ -1,12 +1,12 @@
 /** The spec of a service as lines for its page. Of variables, secrets and configs only names. */
 import { durationText } from '#lib/text/units';
-import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import type {
   ContainerSpecJson,
   MountJson,
   ResourcesJson,
   UpdateConfigJson,
-} from '#services/api-types/specs';
+} from '#services/shared/api-types/specs';
 import { bytesText, counted, shellText } from './text.ts';
 
 /** The lines of each setting, by its title. */

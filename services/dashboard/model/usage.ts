@@ -1,6 +1,10 @@
 /** Turns the reports of tasks, and the history of the last day, into the points of charts. */
-import type { StatsJson } from '#services/api-types/tasks';
-import type { NodeUsageJson, ServiceUsageJson, UsageSeriesJson } from '#services/api-types/usage';
+import type { StatsJson } from '#services/shared/api-types/tasks';
+import type {
+  NodeUsageJson,
+  ServiceUsageJson,
+  UsageSeriesJson,
+} from '#services/shared/api-types/usage';
 import { bytesText } from './text.ts';
 
 export interface ChartData {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { NodeVolumeJson } from '#services/api-types/node';
-import type { OperationJson } from '#services/api-types/volume-operations';
+import type { NodeVolumeJson } from '#services/shared/api-types/node';
+import type { OperationJson } from '#services/shared/api-types/volume-operations';
 import { byId, serviceRow, taskRow } from '../testing/rows.ts';
 import { Cluster } from './cluster.ts';
 import { mayBackUp, operationText, volumeRows, volumeUsers } from './volumes.ts';

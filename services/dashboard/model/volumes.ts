@@ -1,8 +1,9 @@
 /** Joins what the API knows of each volume: its node, its services, its backups and operations. */
-import type { NodeVolumeJson } from '#services/api-types/node';
-import type { VolumeBackupJson } from '#services/api-types/storage';
-import type { UserSpecJson } from '#services/api-types/users';
-import type { OperationJson } from '#services/api-types/volume-operations';
+
+import type { VolumeBackupJson } from '#services/shared/api-types/backups';
+import type { NodeVolumeJson } from '#services/shared/api-types/node';
+import type { UserSpecJson } from '#services/shared/api-types/users';
+import type { OperationJson } from '#services/shared/api-types/volume-operations';
 import type { ServiceRow } from '../overview.ts';
 import { compareAlarm, volumeBackupHealth } from './backups.ts';
 import type { Cluster } from './cluster.ts';

@@ -1,5 +1,5 @@
 /** Rows of the overview for tests. */
-import type { SwarmProblemJson } from '#services/api-types/status';
+import type { SwarmProblemJson } from '#services/shared/api-types/status';
 import type { NodeRow, ServiceRow, TaskRow } from '../overview.ts';
 
 export function nodeRow(ID: string, changes: Partial<NodeRow> = {}): NodeRow {

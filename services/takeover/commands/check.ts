@@ -6,8 +6,8 @@ import { stackOf } from '#model/access/roles';
 import { isPredefined } from '#model/network/network';
 import { isJob } from '#model/service/iteration';
 import { NodeRole } from '#proto/gen/swarm';
+import { type Finding, findingJson, isBlocking } from '#services/daemon/takeover/finding';
 import type { TakeoverContext } from '../context.ts';
-import { type Finding, findingJson, isBlocking } from '../finding.ts';
 import type { ReportFlags } from '../flags.ts';
 import { isIngress } from '../import/networks.ts';
 import {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Endpoint, EndpointSpec, PortConfig, type Service } from '#proto/gen/swarm';
-import { serviceJson } from '#services/api/convert/service';
-import type { ServiceJson } from '#services/api-types/cluster';
-import { findingJson } from '../finding.ts';
+import { serviceJson } from '#services/daemon/api/convert/service';
+import { unsharedText } from '#services/daemon/takeover/examine';
+import { findingJson } from '#services/daemon/takeover/finding';
+import type { NodeSteps } from '#services/daemon/takeover/steps';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import { inventory, service, swarm } from '../import/testing/docker-swarm.ts';
-import { unsharedText } from '../node/examine.ts';
-import type { NodeSteps } from '../node/steps.ts';
 import { groupsOf } from '../plan/groups.ts';
 import { serviceClashes, volumeClashes } from './clashes.ts';
 

@@ -8,13 +8,13 @@ import { httpPort, httpsPort } from '#model/edge/routes';
 import { isMesh } from '#model/network/network';
 import { settings } from '#model/settings/table';
 import { type PortConfig, PortConfigProtocol, type Service } from '#proto/gen/swarm';
-import { port as portCodec } from '#services/api/convert/spec/common';
-import type { ServiceJson } from '#services/api-types/cluster';
-import type { Finding } from '../finding.ts';
-import { blocks, subjectOf } from '../import/findings.ts';
+import { port as portCodec } from '#services/daemon/api/convert/spec/common';
+import { unsharedText } from '#services/daemon/takeover/examine';
+import type { Finding } from '#services/daemon/takeover/finding';
+import { blocks, subjectOf } from '#services/daemon/takeover/findings';
+import type { Inventory, NodeSteps } from '#services/daemon/takeover/steps';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import { forEach } from '../move/waiting.ts';
-import { unsharedText } from '../node/examine.ts';
-import type { Inventory, NodeSteps } from '../node/steps.ts';
 import type { Group } from '../plan/types.ts';
 
 /** Whether a port in host mode is on a node of the edge, only the leader can tell. */

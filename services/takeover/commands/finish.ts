@@ -7,7 +7,7 @@ import type { DockerFlags } from '../flags.ts';
 import { agreeToFinish, answeringNodes } from '../move/finish-harms.ts';
 import { leftInDocker, readStatus } from '../move/status.ts';
 import type { Systems } from '../move/systems.ts';
-import { remoteSteps } from '../node/remote.ts';
+import { remoteSteps } from '../remote-steps.ts';
 import { ShoalTakeover } from '../shoal.ts';
 import { withSystems } from './systems.ts';
 

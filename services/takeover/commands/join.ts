@@ -3,12 +3,12 @@
 import { join as joinPath, resolve } from 'node:path';
 import { taskIdLabel } from '#model/base/task-name';
 import { parseUnlockKey } from '#model/cluster/unlock-key';
-import type { ContainerSummaryJson, InfoJson } from '#services/api-types/node';
-import type { Client } from '#services/client/client';
-import { formatHostPort, parseHostPort } from '#services/node/address';
+import { answerOf } from '#services/daemon/takeover/engine';
+import type { ContainerSummaryJson, InfoJson } from '#services/shared/api-types/node';
+import type { Client } from '#services/shared/client/client';
+import { formatHostPort, parseHostPort } from '#services/shared/host/address';
 import { connectShoal } from '../connect-shoal.ts';
 import type { TakeoverContext } from '../context.ts';
-import { answerOf } from '../engine.ts';
 import { type DockerFlags, defaultDockerHost, defaultTakeoverPort } from '../flags.ts';
 import {
   type MemberDeps,

@@ -2,11 +2,11 @@
 
 import { counted, humanSize } from '#lib/text/human';
 import { hostnameOf } from '#model/node/basics';
+import { type Finding, findingJson } from '#services/daemon/takeover/finding';
+import type { PublishedPort } from '#services/daemon/takeover/steps';
 import type { TakeoverContext } from '../context.ts';
-import { type Finding, findingJson } from '../finding.ts';
 import type { ReportFlags } from '../flags.ts';
 import { listed } from '../listed.ts';
-import type { PublishedPort } from '../node/steps.ts';
 import {
   type Estimate,
   Estimator,

@@ -4,8 +4,8 @@ import { Exit } from '#lib/process/exit';
 import { counted } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import { visible } from '#lib/text/visible';
+import type { Finding } from '#services/daemon/takeover/finding';
 import type { TakeoverContext } from '../context.ts';
-import type { Finding } from '../finding.ts';
 import { listed } from '../listed.ts';
 import type { Survey } from './survey.ts';
 

@@ -5,7 +5,7 @@ import { describe, test } from 'node:test';
 import { renderUnlockKey } from '#model/cluster/unlock-key';
 import { Driver, StoreSnapshot } from '#proto/gen/swarm';
 import { shoal } from '#services/cli/testing/shoal';
-import { openBackup } from '#services/node/recovery/backup-file';
+import { openBackup } from '#services/daemon/node/backups/backup-file';
 import type { TakeoverContext } from '../context.ts';
 import { readDockerState } from '../state/read-state.ts';
 import { withSample } from '../state/testing/samples.ts';

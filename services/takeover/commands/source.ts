@@ -3,11 +3,11 @@
 import { join, resolve } from 'node:path';
 import { isShoalError, refusal, unlessCode } from '#lib/errors';
 import { parseUnlockKey } from '#model/cluster/unlock-key';
-import type { InfoJson } from '#services/api-types/node';
-import type { Client } from '#services/client/client';
-import { NotYet, until } from '#services/client/wait';
+import { answerOf, connectEngine } from '#services/daemon/takeover/engine';
+import type { InfoJson } from '#services/shared/api-types/node';
+import type { Client } from '#services/shared/client/client';
+import { NotYet, until } from '#services/shared/client/wait';
 import type { TakeoverContext } from '../context.ts';
-import { answerOf, connectEngine } from '../engine.ts';
 import { type DockerFlags, defaultDockerHost } from '../flags.ts';
 import { differences, type Listed, type Listing } from '../state/differences.ts';
 import { readNodeId } from '../state/read-member.ts';

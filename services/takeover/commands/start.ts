@@ -10,14 +10,16 @@ import { parseInteger } from '#lib/text/units';
 import { warningLine, warningText } from '#lib/text/warning';
 import { portMax } from '#model/base/limits';
 import { renderUnlockKey } from '#model/cluster/unlock-key';
-import type { NodeJson } from '#services/api-types/cluster';
-import type { Client } from '#services/client/client';
-import { parseHostPort } from '#services/node/address';
+import { answerOf } from '#services/daemon/takeover/engine';
+import { isBlocking } from '#services/daemon/takeover/finding';
+import { pruneWarning } from '#services/daemon/takeover/pruning';
+import { type Inventory, inventoryMs } from '#services/daemon/takeover/steps';
+import type { NodeJson } from '#services/shared/api-types/cluster';
+import type { Client } from '#services/shared/client/client';
+import { parseHostPort } from '#services/shared/host/address';
 import { packageKind, runThroughSsh } from '#services/workflows/context/through-ssh';
 import { connectShoal } from '../connect-shoal.ts';
 import type { TakeoverContext } from '../context.ts';
-import { answerOf } from '../engine.ts';
-import { isBlocking } from '../finding.ts';
 import { defaultTakeoverPort, type StartFlags } from '../flags.ts';
 import { inTime } from '../in-time.ts';
 import {
@@ -30,8 +32,6 @@ import {
 import { importChanges, importState, type Start } from '../member/import.ts';
 import { enter, refuseOtherSwarm, shoalNodeId } from '../member/local-node.ts';
 import { type DockerNode, dockerNodesOf, hasJoined, refuseDockerPort } from '../member/nodes.ts';
-import { type Inventory, inventoryMs } from '../node/steps.ts';
-import { pruneWarning } from '../pruning.ts';
 import { ShoalTakeover } from '../shoal.ts';
 
 /** Each node copies from its own Engine, but pulls by digest may all go to one registry. */

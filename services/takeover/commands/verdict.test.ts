@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import * as gen from '#proto/gen/swarm';
-import { serviceSpec } from '#services/api/convert/spec/service-spec';
+import { serviceSpec } from '#services/daemon/api/convert/spec/service-spec';
+import { differs } from '#services/daemon/takeover/findings';
 import { runs } from '#test/support/runs';
 import { convertState } from '../import/convert.ts';
-import { differs } from '../import/findings.ts';
 import {
   container,
   inventory,

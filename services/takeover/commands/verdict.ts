@@ -2,13 +2,13 @@
 
 import { isTerminal, observedState } from '#model/base/task-state';
 import type { StoreSnapshot, Task } from '#proto/gen/swarm';
-import { nodeJson } from '#services/api/convert/node';
-import { serviceJson } from '#services/api/convert/service';
-import { taskJson } from '#services/api/convert/task';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { type Finding, isBlocking } from '../finding.ts';
+import { nodeJson } from '#services/daemon/api/convert/node';
+import { serviceJson } from '#services/daemon/api/convert/service';
+import { taskJson } from '#services/daemon/api/convert/task';
+import { type Finding, isBlocking } from '#services/daemon/takeover/finding';
+import { differs, nameOf } from '#services/daemon/takeover/findings';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
 import { convertState, distinct } from '../import/convert.ts';
-import { differs, nameOf } from '../import/findings.ts';
 import { downRemedy, type Evidence, isDown, obstacleFindings } from '../move/obstacles.ts';
 import { hostnameIn, type Member } from '../move/view.ts';
 import { blockersOf, withConsent } from '../plan/blockers.ts';

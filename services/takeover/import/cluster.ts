@@ -2,8 +2,8 @@
 
 import { validateClusterSpec, validateDataPathPort } from '#model/checks/cluster';
 import type { Cluster } from '#proto/gen/swarm';
-import type { Finding } from '../finding.ts';
-import { blocks, type Converted, refusals, type Subject } from './findings.ts';
+import type { Finding } from '#services/daemon/takeover/finding';
+import { blocks, type Converted, refusals, type Subject } from '#services/daemon/takeover/findings';
 import { labelFindings } from './labels.ts';
 
 const swarm: Subject = { kind: 'swarm', name: '' };

@@ -2,8 +2,8 @@
 
 import { validateConfigSpec, validateSecretSpec } from '#model/checks/data';
 import type { Config, Secret, Volume } from '#proto/gen/swarm';
-import type { Finding } from '../finding.ts';
-import { blocks, refusals, subjectOf } from './findings.ts';
+import type { Finding } from '#services/daemon/takeover/finding';
+import { blocks, refusals, subjectOf } from '#services/daemon/takeover/findings';
 import { labelFindings } from './labels.ts';
 
 const replace = 'Create another one, update its services to that, and remove this one';

@@ -1,7 +1,7 @@
 /** Finds labels that meant nothing to Docker and are settings of Shoal. */
 import { type Carrier, type Labels, settingsOn } from '#model/settings/table';
-import type { Finding } from '../finding.ts';
-import { differs, type Subject } from './findings.ts';
+import type { Finding } from '#services/daemon/takeover/finding';
+import { differs, type Subject } from '#services/daemon/takeover/findings';
 
 /** Networks have no settings. */
 export function labelFindings(

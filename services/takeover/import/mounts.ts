@@ -6,8 +6,8 @@ import { settings } from '#model/settings/table';
 import { dockerRoot, isContainerFilesPath } from '#model/volumes/engine-paths';
 import { awaitedFoldersOf } from '#model/volumes/folders';
 import { type Mount, MountType, type Service, Task, type TaskSpec } from '#proto/gen/swarm';
-import type { Finding } from '../finding.ts';
-import { differs, subjectOf } from './findings.ts';
+import type { Finding } from '#services/daemon/takeover/finding';
+import { differs, subjectOf } from '#services/daemon/takeover/findings';
 
 function bindsOf(spec: TaskSpec | undefined): Mount[] {
   return (spec?.container?.mounts ?? []).filter(({ type }) => type === MountType.BIND);

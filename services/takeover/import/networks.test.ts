@@ -14,8 +14,8 @@ import {
   NetworkSpec,
   NodeStatus,
 } from '#proto/gen/swarm';
-import { findingJson } from '../finding.ts';
-import type { Inventory } from '../node/steps.ts';
+import { findingJson } from '#services/daemon/takeover/finding';
+import type { Inventory } from '#services/daemon/takeover/steps';
 import { convertState } from './convert.ts';
 import { inventory, local, named, node, overlay, swarm } from './testing/docker-swarm.ts';
 import { viewOf } from './view.ts';

@@ -33,9 +33,15 @@ import {
   NetworkSpec,
   type StoreSnapshot,
 } from '#proto/gen/swarm';
-import type { Finding } from '../finding.ts';
-import type { Inventory } from '../node/steps.ts';
-import { blocks, type Converted, differs, refusals, subjectOf } from './findings.ts';
+import type { Finding } from '#services/daemon/takeover/finding';
+import {
+  blocks,
+  type Converted,
+  differs,
+  refusals,
+  subjectOf,
+} from '#services/daemon/takeover/findings';
+import type { Inventory } from '#services/daemon/takeover/steps';
 import { labelFindings } from './labels.ts';
 import { mergeSettings } from './node-settings.ts';
 import { viewOf } from './view.ts';

@@ -15,7 +15,7 @@ import {
 import { deepEqual } from '#model/base/equal';
 import { driverOf } from '#model/network/network';
 import { Driver, IPAMConfig, IPAMOptions, type NetworkSpec } from '#proto/gen/swarm';
-import type { Inventory, NetworkSettings } from '../node/steps.ts';
+import type { Inventory, NetworkSettings } from '#services/daemon/takeover/steps';
 
 export type Merged =
   | { readonly kind: 'merged'; readonly spec: NetworkSpec }

@@ -3,8 +3,8 @@
 import { validateNodeSpec } from '#model/checks/node';
 import { hostnameOf } from '#model/node/basics';
 import { type Node, NodeStatus, NodeStatusState } from '#proto/gen/swarm';
-import type { Finding } from '../finding.ts';
-import { blocks, type Converted, refusals } from './findings.ts';
+import type { Finding } from '#services/daemon/takeover/finding';
+import { blocks, type Converted, refusals } from '#services/daemon/takeover/findings';
 import { labelFindings } from './labels.ts';
 
 export function isLinux({ description }: Node): boolean {

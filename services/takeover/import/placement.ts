@@ -21,8 +21,8 @@ import {
   type Service,
   Task,
 } from '#proto/gen/swarm';
-import type { Finding } from '../finding.ts';
-import { blocks, differs, subjectOf } from './findings.ts';
+import type { Finding } from '#services/daemon/takeover/finding';
+import { blocks, differs, subjectOf } from '#services/daemon/takeover/findings';
 import { isLinux } from './nodes.ts';
 import type { Replica } from './replicas.ts';
 

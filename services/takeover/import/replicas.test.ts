@@ -22,7 +22,7 @@ import {
   type TakeoverPlace,
   TaskState,
 } from '#proto/gen/swarm';
-import { findingJson } from '../finding.ts';
+import { findingJson } from '#services/daemon/takeover/finding';
 import { convertState } from './convert.ts';
 import { service, swarm, task } from './testing/docker-swarm.ts';
 

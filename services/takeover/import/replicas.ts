@@ -21,8 +21,8 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import type { Inventory } from '../node/steps.ts';
-import { nameOf } from './findings.ts';
+import { nameOf } from '#services/daemon/takeover/findings';
+import type { Inventory } from '#services/daemon/takeover/steps';
 
 export interface Replica {
   readonly slot: Slot;

@@ -12,10 +12,17 @@ import { driverOf, overlayDriver } from '#model/network/network';
 import { isJob } from '#model/service/iteration';
 import { makesSameContainer } from '#model/updates/container-identity';
 import { type Service, ServiceSpec, type Task } from '#proto/gen/swarm';
-import { serviceSpec } from '#services/api/convert/spec/service-spec';
-import type { Finding } from '../finding.ts';
-import { pruneNotes } from '../pruning.ts';
-import { blocks, differs, nameOf, refusals, refusedWith, subjectOf } from './findings.ts';
+import { serviceSpec } from '#services/daemon/api/convert/spec/service-spec';
+import type { Finding } from '#services/daemon/takeover/finding';
+import {
+  blocks,
+  differs,
+  nameOf,
+  refusals,
+  refusedWith,
+  subjectOf,
+} from '#services/daemon/takeover/findings';
+import { pruneNotes } from '#services/daemon/takeover/pruning';
 import { labelFindings } from './labels.ts';
 
 /**

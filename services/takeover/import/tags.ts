@@ -2,9 +2,9 @@
 import { shortId } from '#lib/text/human';
 import { normalImageName } from '#model/updates/lists';
 import type { Service } from '#proto/gen/swarm';
-import type { Finding } from '../finding.ts';
-import type { Inventory } from '../node/steps.ts';
-import { differs, subjectOf } from './findings.ts';
+import type { Finding } from '#services/daemon/takeover/finding';
+import { differs, subjectOf } from '#services/daemon/takeover/findings';
+import type { Inventory } from '#services/daemon/takeover/steps';
 
 export function tagFindings(
   services: readonly Service[],

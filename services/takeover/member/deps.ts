@@ -3,16 +3,16 @@
 import { type Clock, systemClock } from '#lib/clock';
 import { visible } from '#lib/text/visible';
 import { warningLine } from '#lib/text/warning';
+import { adoptOptions } from '#services/daemon/takeover/daemon-json/adopt-options';
+import { connectEngine } from '#services/daemon/takeover/engine';
+import type { Finding } from '#services/daemon/takeover/finding';
+import { readInventory } from '#services/daemon/takeover/inventory';
+import type { Progress, UnsharedVolume } from '#services/daemon/takeover/steps';
 import { renderFindings } from '../commands/report-text.ts';
 import { readSource } from '../commands/source.ts';
 import type { TakeoverContext } from '../context.ts';
-import { connectEngine } from '../engine.ts';
-import type { Finding } from '../finding.ts';
 import { convertState } from '../import/convert.ts';
-import { adoptOptions } from '../node/daemon-json/adopt-settings.ts';
-import { readInventory } from '../node/inventory.ts';
-import { remoteSteps } from '../node/remote.ts';
-import type { Progress, UnsharedVolume } from '../node/steps.ts';
+import { remoteSteps } from '../remote-steps.ts';
 import { isLocked, readDockerMember } from '../state/read-member.ts';
 
 export const memberDeps = {

@@ -2,12 +2,12 @@
 
 import { warningText } from '#lib/text/warning';
 import { firstState } from '#manager/sources/takeover/with-holds';
-import type { Client } from '#services/client/client';
-import { formatHostPort } from '#services/node/address';
+import type { Finding } from '#services/daemon/takeover/finding';
+import { isBlocking } from '#services/daemon/takeover/finding';
+import type { Inventory, Progress } from '#services/daemon/takeover/steps';
+import type { Client } from '#services/shared/client/client';
+import { formatHostPort } from '#services/shared/host/address';
 import type { TakeoverContext } from '../context.ts';
-import type { Finding } from '../finding.ts';
-import { isBlocking } from '../finding.ts';
-import type { Inventory, Progress } from '../node/steps.ts';
 import { ShoalTakeover } from '../shoal.ts';
 import type { DockerState } from '../state/types.ts';
 import { type MemberDeps, noteFindings } from './deps.ts';

@@ -2,11 +2,11 @@
 
 import type { Clock } from '#lib/clock';
 import { StoreSnapshot } from '#proto/gen/swarm';
-import type { InfoJson } from '#services/api-types/node';
-import type { Client } from '#services/client/client';
-import { NotYet, timeOf, until } from '#services/client/wait';
-import { formatHostPort } from '#services/node/address';
-import type { Progress } from '../node/steps.ts';
+import type { Progress } from '#services/daemon/takeover/steps';
+import type { InfoJson } from '#services/shared/api-types/node';
+import type { Client } from '#services/shared/client/client';
+import { NotYet, timeOf, until } from '#services/shared/client/wait';
+import { formatHostPort } from '#services/shared/host/address';
 import type { DockerMember } from '../state/types.ts';
 
 /** A command that was killed leaves the daemon at work, with up to three waits of 20 s. */

@@ -1,6 +1,6 @@
 /** Tells which of Docker's nodes have joined Shoal, and where the others are. Pure. */
-import type { NodeJson } from '#services/api-types/cluster';
-import { parseHostPort } from '#services/node/address';
+import type { NodeJson } from '#services/shared/api-types/cluster';
+import { parseHostPort } from '#services/shared/host/address';
 
 export interface DockerNode {
   readonly id: string;

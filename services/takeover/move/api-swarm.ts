@@ -1,9 +1,9 @@
 /** A swarm behind the Engine API, which both Docker and Shoal serve. */
 import { text } from 'node:stream/consumers';
 import { parseExact, stringifyExact } from '#lib/text/exact-json';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { filtersParameter, path } from '#services/client/api';
-import type { Client } from '#services/client/client';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import { filtersParameter, path } from '#services/shared/client/api';
+import type { Client } from '#services/shared/client/client';
 import type { DockerSwarm, Service } from './systems.ts';
 
 /** More filters could exceed the size of a request's head, so all objects are read instead. */

@@ -1,7 +1,7 @@
 /** Compares a group in Shoal with how it ran in Docker. */
 import { messageOf } from '#lib/errors';
-import { changeText, serviceChanges } from '#services/service-spec/changes';
-import type { Comparison, PublishedPort } from '../node/steps.ts';
+import type { Comparison, PublishedPort } from '#services/daemon/takeover/steps';
+import { changeText, serviceChanges } from '#services/shared/service-spec/changes';
 import type { Group } from '../plan/types.ts';
 import type { GroupRecord } from '../record.ts';
 import { misplacedTasks, savedSpec } from './homes.ts';

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import type { Finding as SharedFinding } from '#model/base/finding';
-import type { Finding } from '../finding.ts';
-import { differs } from '../import/findings.ts';
+import type { Finding } from '#services/daemon/takeover/finding';
+import { differs } from '#services/daemon/takeover/findings';
 import { agreeToFinish } from './finish-harms.ts';
 import { moveGroups } from './move.ts';
 import {

@@ -1,9 +1,9 @@
 /** Waits until a released group runs in Shoal as it ran in Docker. */
 import { settleAll } from '#lib/signal';
-import { Failures } from '#services/deploy/wait/failures';
-import { standingOf } from '#services/deploy/wait/standing';
-import { deadEndMs } from '#services/deploy/wait/watch';
-import type { Comparison } from '../node/steps.ts';
+import type { Comparison } from '#services/daemon/takeover/steps';
+import { Failures } from '#services/workflows/deploy/wait/failures';
+import { standingOf } from '#services/workflows/deploy/wait/standing';
+import { deadEndMs } from '#services/workflows/deploy/wait/watch';
 import type { GroupRecord } from '../record.ts';
 import type { Claim } from './claim.ts';
 import { compareHomes, compareReplicas, examineNodes, problemsIn, shortfallOf } from './compare.ts';

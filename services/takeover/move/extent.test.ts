@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Finding } from '#model/base/finding';
-import { stackLabel } from '#services/service-spec/stack-labels';
+import { stackLabel } from '#services/shared/service-spec/stack-labels';
 import { moveGroups } from './move.ts';
 import { answering, assertRunsIn, attempt, settled, timeoutMs } from './testing/shop.ts';
 import { specOf, type World } from './testing/world.ts';

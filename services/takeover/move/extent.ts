@@ -1,7 +1,7 @@
 /** Tells the operator when a move stops more than was named. */
 
 import type { Finding } from '#model/base/finding';
-import { stackLabel } from '#services/service-spec/stack-labels';
+import { stackLabel } from '#services/shared/service-spec/stack-labels';
 import { listed } from '../listed.ts';
 import type { Group } from '../plan/types.ts';
 import type { Service, Survey } from './systems.ts';

@@ -1,8 +1,8 @@
 /** Finds the harm that the end of a takeover does, and gets the operator's consent. */
 import { warningLine } from '#lib/text/warning';
 import type { Finding } from '#model/base/finding';
-import type { NodeJson } from '#services/api-types/cluster';
-import { withSubject } from '../finding.ts';
+import { withSubject } from '#services/daemon/takeover/finding';
+import type { NodeJson } from '#services/shared/api-types/cluster';
 import { requireNothing } from '../finish.ts';
 import { surveyNow } from './prepare.ts';
 import { keptAdvice } from './replicas.ts';

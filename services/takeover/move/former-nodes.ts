@@ -4,8 +4,8 @@
  */
 import { fullName } from '#machine/images/match';
 import { isDataPath } from '#model/volumes/data-mounts';
-import type { ServiceSpecJson } from '#services/api-types/specs';
-import type { Inventory } from '../node/steps.ts';
+import type { Inventory } from '#services/daemon/takeover/steps';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
 import type { GroupRecord, Tie } from '../record.ts';
 import { type GroupHomes, misplacedTasks, withShoalHomes } from './homes.ts';
 import { hostnameIn, type Member, type View } from './view.ts';

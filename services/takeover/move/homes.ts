@@ -1,7 +1,7 @@
 /** Follows on which node each replica has its volumes. Pure. */
 import { isNodeLocal } from '#model/volumes/data-mounts';
-import type { TaskJson } from '#services/api-types/cluster';
-import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { TaskJson } from '#services/shared/api-types/cluster';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
 import type { GroupRecord, Homes } from '../record.ts';
 import { replicasOf } from './parking.ts';
 import { isWanted, slotsOf } from './tasks.ts';

@@ -1,7 +1,7 @@
 /** Asks the nodes to keep the images and the data of a group's replicas, before the group stops. */
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '#lib/errors';
-import type { Comparison, OwnVolume } from '../node/steps.ts';
+import type { Comparison, OwnVolume } from '#services/daemon/takeover/steps';
 import type { GroupRecord, PlacedReplica } from '../record.ts';
 import type { Claim } from './claim.ts';
 import { boundSources, homesOf, savedSpec } from './homes.ts';

@@ -1,6 +1,6 @@
 /** Finds the harm that the moves of groups do. Pure. */
 import type { Finding } from '#model/base/finding';
-import { withSubject } from '../finding.ts';
+import { withSubject } from '#services/daemon/takeover/finding';
 import { harmsOf } from '../plan/blockers.ts';
 import type { Group } from '../plan/types.ts';
 import type { Survey } from './systems.ts';

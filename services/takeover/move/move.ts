@@ -11,8 +11,8 @@
 
 import { messageOf } from '#lib/errors';
 import type { Finding } from '#model/base/finding';
+import { pruneWarning } from '#services/daemon/takeover/pruning';
 import type { Group } from '../plan/types.ts';
-import { pruneWarning } from '../pruning.ts';
 import type { GroupRecord, Versioned } from '../record.ts';
 import { Claim } from './claim.ts';
 import { enterShoal } from './enter-shoal.ts';

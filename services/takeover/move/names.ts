@@ -1,5 +1,5 @@
 /** Finds the group that an operator means. Pure. */
-import { stackLabel } from '#services/service-spec/stack-labels';
+import { stackLabel } from '#services/shared/service-spec/stack-labels';
 import type { Group } from '../plan/types.ts';
 import type { Service } from './systems.ts';
 

@@ -1,9 +1,9 @@
 /** Decides whether a group can leave Docker now, for `check`, `plan` and `move` alike. Pure. */
 import { unlessInvalid } from '#lib/errors';
-import type { NodeJson, TaskJson } from '#services/api-types/cluster';
-import { accepts } from '#services/service-spec/placement';
-import { type Finding, withSubject } from '../finding.ts';
-import { blocks } from '../import/findings.ts';
+import { type Finding, withSubject } from '#services/daemon/takeover/finding';
+import { blocks } from '#services/daemon/takeover/findings';
+import type { NodeJson, TaskJson } from '#services/shared/api-types/cluster';
+import { accepts } from '#services/shared/service-spec/placement';
 import type { Group } from '../plan/types.ts';
 import { hasHighSlot, hasVolumePerSlot, homesOf } from './homes.ts';
 import { isMarked, replicasOf } from './parking.ts';

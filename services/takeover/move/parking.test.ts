@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { replicaVolumes } from '#model/volumes/replica-volumes';
 import { Node, Service, StoreSnapshot } from '#proto/gen/swarm';
-import { serviceSpec } from '#services/api/convert/spec/service-spec';
+import { serviceSpec } from '#services/daemon/api/convert/spec/service-spec';
 import { renumbered } from './homes.ts';
 import { parkedSpec, restoredSpec, returningSpec } from './parking.ts';
 import { withHomes } from './places.ts';

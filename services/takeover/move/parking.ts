@@ -2,8 +2,8 @@
 
 import { exactInteger, parseExact, stringifyExact } from '#lib/text/exact-json';
 import { storedForceCount } from '#model/service/force-count';
-import type { TaskJson } from '#services/api-types/cluster';
-import type { ServiceSpecJson, UpdateConfigJson } from '#services/api-types/specs';
+import type { TaskJson } from '#services/shared/api-types/cluster';
+import type { ServiceSpecJson, UpdateConfigJson } from '#services/shared/api-types/specs';
 
 const parkedLabel = 'moved-to-shoal';
 /** No node has this id. It also holds when an operator scales the service in Docker. */

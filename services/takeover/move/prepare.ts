@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { Limiter } from '#lib/limiter';
-import type { UnsharedVolume } from '../node/steps.ts';
+import type { UnsharedVolume } from '#services/daemon/takeover/steps';
 import type { Group } from '../plan/types.ts';
 import type { GroupRecord } from '../record.ts';
 import { Calm } from './calm.ts';

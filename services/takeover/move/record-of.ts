@@ -1,6 +1,7 @@
 /** Makes the record of a group that is about to leave Docker. Changes nothing. */
-import { isJob } from '#services/deploy/wait/convergence';
-import type { PublishedPort } from '../node/steps.ts';
+
+import type { PublishedPort } from '#services/daemon/takeover/steps';
+import { isJob } from '#services/workflows/deploy/wait/convergence';
 import type { Group } from '../plan/types.ts';
 import type { Baseline, GroupRecord } from '../record.ts';
 import { portsOn, portText } from './compare.ts';

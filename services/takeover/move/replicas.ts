@@ -9,11 +9,16 @@ import { isSameTarget } from '#machine/containers/mounts';
 import { fullName, repositoryOf } from '#machine/images/match';
 import { keepsData } from '#model/volumes/folders';
 import { keeperOf, keptVolumeName } from '#model/volumes/kept';
-import type { MountJson, ServiceSpecJson } from '#services/api-types/specs';
-import { isJob } from '#services/deploy/wait/convergence';
-import type { Finding } from '../finding.ts';
-import { blocks } from '../import/findings.ts';
-import type { Comparison, DockerTasks, Inventory, ShoalTask } from '../node/steps.ts';
+import type { Finding } from '#services/daemon/takeover/finding';
+import { blocks } from '#services/daemon/takeover/findings';
+import type {
+  Comparison,
+  DockerTasks,
+  Inventory,
+  ShoalTask,
+} from '#services/daemon/takeover/steps';
+import type { MountJson, ServiceSpecJson } from '#services/shared/api-types/specs';
+import { isJob } from '#services/workflows/deploy/wait/convergence';
 import type { GroupRecord, PlacedReplica } from '../record.ts';
 import { homesOf, renumbered, savedSpec } from './homes.ts';
 import { replicasOf } from './parking.ts';

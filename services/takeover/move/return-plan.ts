@@ -1,6 +1,6 @@
 /** Decides the next writes that start a group in Docker again, from what Docker shows. Pure. */
-import type { NodeJson } from '#services/api-types/cluster';
-import { isJob } from '#services/deploy/wait/convergence';
+import type { NodeJson } from '#services/shared/api-types/cluster';
+import { isJob } from '#services/workflows/deploy/wait/convergence';
 import type { GroupRecord } from '../record.ts';
 import {
   isMarked,

@@ -1,6 +1,6 @@
 /** Tells when the same tasks have run for long enough to trust them. Pure. */
-import type { TaskJson } from '#services/api-types/cluster';
-import { hasFailed, isJob } from '#services/deploy/wait/convergence';
+import type { TaskJson } from '#services/shared/api-types/cluster';
+import { hasFailed, isJob } from '#services/workflows/deploy/wait/convergence';
 import type { Baseline } from '../record.ts';
 import { attemptsOf, flappingEndsMin, isCompleted, runs, slotsOf } from './tasks.ts';
 import type { Member } from './view.ts';

@@ -1,8 +1,8 @@
 /** What a move reads and changes. Any call may fail, also after it has taken effect. */
 import type { Finding as SharedFinding } from '#model/base/finding';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import type { Finding } from '../finding.ts';
-import type { Comparison, Inventory, NodeSteps } from '../node/steps.ts';
+import type { Finding } from '#services/daemon/takeover/finding';
+import type { Comparison, Inventory, NodeSteps } from '#services/daemon/takeover/steps';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
 import type { Group } from '../plan/types.ts';
 import type { GroupRecord, Homes, Versioned } from '../record.ts';
 import type { TakeoverState } from '../shoal.ts';

@@ -1,7 +1,7 @@
 /** What the tasks of a service say about it. Pure. */
 import { isDeepStrictEqual } from 'node:util';
-import type { TaskJson } from '#services/api-types/cluster';
-import { hasEnded, hasFailed, isJob, slotOf } from '#services/deploy/wait/convergence';
+import type { TaskJson } from '#services/shared/api-types/cluster';
+import { hasEnded, hasFailed, isJob, slotOf } from '#services/workflows/deploy/wait/convergence';
 import { isParked, replicasOf } from './parking.ts';
 import type { Member } from './view.ts';
 

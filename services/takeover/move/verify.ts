@@ -1,5 +1,5 @@
 /** Compares everything that has moved with how it was in Docker. Only reads. */
-import type { Comparison } from '../node/steps.ts';
+import type { Comparison } from '#services/daemon/takeover/steps';
 import type { GroupRecord } from '../record.ts';
 import {
   compareHomes,

@@ -1,5 +1,5 @@
 /** Reads the services, tasks and nodes of a group from one of the two swarms. */
-import type { NodeJson, TaskJson } from '#services/api-types/cluster';
+import type { NodeJson, TaskJson } from '#services/shared/api-types/cluster';
 import type { Group } from '../plan/types.ts';
 import type { Service, Swarm } from './systems.ts';
 

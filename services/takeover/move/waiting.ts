@@ -4,8 +4,8 @@ import { messageOf } from '#lib/errors';
 import { settleAll } from '#lib/signal';
 import { durationText } from '#lib/text/units';
 import { nsPerMs } from '#lib/time-units';
-import { hasStatus } from '#services/client/api';
-import { NotYet, paces, retrying, type Time, until, type Wait } from '#services/client/wait';
+import { hasStatus } from '#services/shared/client/api';
+import { NotYet, paces, retrying, type Time, until, type Wait } from '#services/shared/client/wait';
 import type { Systems } from './systems.ts';
 
 /**

@@ -1,8 +1,8 @@
 /** Decides whether a group can return to Docker, and what it loses on the way. Pure. */
-import type { TaskJson } from '#services/api-types/cluster';
-import type { ServiceSpecJson } from '#services/api-types/specs';
-import { changeText, serviceChanges } from '#services/service-spec/changes';
-import { accepts } from '#services/service-spec/placement';
+import type { TaskJson } from '#services/shared/api-types/cluster';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
+import { changeText, serviceChanges } from '#services/shared/service-spec/changes';
+import { accepts } from '#services/shared/service-spec/placement';
 import type { GroupRecord, Homes } from '../record.ts';
 import { type GroupHomes, renumbered, savedSpec, withShoalHomes } from './homes.ts';
 import { isParked, parkedSpec } from './parking.ts';

@@ -1,6 +1,6 @@
 /** Tells which findings keep a group from moving, and which need the operator's consent. */
 import { isHarmful } from '#model/base/finding';
-import { type Finding, isBlocking } from '../finding.ts';
+import { type Finding, isBlocking } from '#services/daemon/takeover/finding';
 import type { Group } from './types.ts';
 
 function concerns(group: Group, finding: Finding): boolean {

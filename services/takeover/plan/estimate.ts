@@ -8,7 +8,7 @@ import { isWanted } from '#model/base/task-state';
 import { attachmentsOf, networkName } from '#model/network/network';
 import { stopGraceMs } from '#model/service/defaults';
 import type { Service, StoreSnapshot, Task } from '#proto/gen/swarm';
-import type { DockerImage, Inventory, StandaloneContainer } from '../node/steps.ts';
+import type { DockerImage, Inventory, StandaloneContainer } from '#services/daemon/takeover/steps';
 import type { Group } from './types.ts';
 
 /** Docker's pause between the end of a task's traffic and the signal to its container. */

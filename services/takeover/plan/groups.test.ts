@@ -4,9 +4,10 @@ import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { predefinedLabel } from '#model/network/network';
 import { EndpointSpec, Mount, PortConfig, type StoreSnapshot } from '#proto/gen/swarm';
+import type { Finding } from '#services/daemon/takeover/finding';
+import { blocks, differs } from '#services/daemon/takeover/findings';
+import type { Inventory } from '#services/daemon/takeover/steps';
 import { runs } from '#test/support/runs';
-import type { Finding } from '../finding.ts';
-import { blocks, differs } from '../import/findings.ts';
 import {
   container,
   inventory,
@@ -17,7 +18,6 @@ import {
   swarm,
   task,
 } from '../import/testing/docker-swarm.ts';
-import type { Inventory } from '../node/steps.ts';
 import { blockersOf, withConsent } from './blockers.ts';
 import { groupsOf } from './groups.ts';
 import type { Group } from './types.ts';

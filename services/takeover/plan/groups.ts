@@ -2,7 +2,7 @@
 import { addCount } from '#lib/collections';
 import { compareNatural } from '#lib/text/natural';
 import type { StoreSnapshot } from '#proto/gen/swarm';
-import type { Inventory } from '../node/steps.ts';
+import type { Inventory } from '#services/daemon/takeover/steps';
 import { type Member, membersOf } from './members.ts';
 import type { Group } from './types.ts';
 

@@ -15,10 +15,14 @@ import {
   type StoreSnapshot,
   Task,
 } from '#proto/gen/swarm';
-import { nameOf } from '../import/findings.ts';
+import { nameOf } from '#services/daemon/takeover/findings';
+import type {
+  Inventory,
+  PublishedPort,
+  StandaloneContainer,
+} from '#services/daemon/takeover/steps';
 import { watchesEngine } from '../import/mounts.ts';
 import { isIngress } from '../import/networks.ts';
-import type { Inventory, PublishedPort, StandaloneContainer } from '../node/steps.ts';
 import type { Group } from './types.ts';
 
 /** A group of one service or container. */

@@ -1,5 +1,5 @@
 /** The units of a takeover. */
-import type { PublishedPort } from '../node/steps.ts';
+import type { PublishedPort } from '#services/daemon/takeover/steps';
 
 export interface GroupContainer {
   readonly nodeId: string;

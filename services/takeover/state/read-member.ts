@@ -2,7 +2,7 @@
 import { systemDisk } from '#lib/disk/system-disk';
 import { certificateInfo, parseCertificate } from '#lib/tls/certificate';
 import { isKeyOf } from '#lib/tls/verify';
-import { parseHostPort } from '#services/node/address';
+import { parseHostPort } from '#services/shared/host/address';
 import { Folder, names, type ReadDisk } from './folder.ts';
 import { type KeyFile, openKeyFile, parseKeyFile } from './key-file.ts';
 import { damaged, decoded, stateError } from './problems.ts';

@@ -1,8 +1,8 @@
 /** What a build needs of the program that sends it. */
 import type { Readable } from 'node:stream';
-import type { LoginsContext } from '#services/client/logins';
-import type { DeployContext } from '#services/deploy/context';
+import type { LoginsContext } from '#services/shared/client/logins';
 import type { WorkflowContext } from '#services/workflows/context/context';
+import type { DeployContext } from '#services/workflows/deploy/context';
 
 export interface SenderContext
   extends WorkflowContext,

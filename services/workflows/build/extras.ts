@@ -4,8 +4,8 @@ import { stat } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { pipeline } from 'node:stream/promises';
 import { ignoreRejection } from '#lib/signal';
-import type { QuestionJson } from '#services/api-types/node';
-import { path } from '#services/client/api';
+import type { QuestionJson } from '#services/shared/api-types/node';
+import { path } from '#services/shared/client/api';
 import type { SenderContext } from './context.ts';
 import { isRemote, packContext, requireDirectory } from './sources.ts';
 

@@ -1,10 +1,10 @@
 /** Sends one build to the daemon and prints its output, for `build` and `stack deploy --build`. */
 
 import type { IncomingMessage } from 'node:http';
-import type { ProgressJson, QuestionJson } from '#services/api-types/node';
-import { linesOf } from '#services/client/api';
-import { allRegistryHeaders } from '#services/client/registry-auth';
-import type { BuildSettings } from '#services/compose/build/settings';
+import type { ProgressJson, QuestionJson } from '#services/shared/api-types/node';
+import { linesOf } from '#services/shared/client/api';
+import { allRegistryHeaders } from '#services/shared/client/registry-auth';
+import type { BuildSettings } from '#services/shared/compose/build/settings';
 import type { SenderContext } from './context.ts';
 import { Extras } from './extras.ts';
 import { type BuildSource, buildSource } from './sources.ts';

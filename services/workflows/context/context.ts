@@ -1,9 +1,9 @@
 /** What a workflow gets from the program that runs it. That program may have no terminal. */
 
-import type { Client } from '#services/client/client';
-import type { Time } from '#services/client/wait';
-import type { LiveProgress } from '#services/deploy/context';
-import type { GateContext } from '#services/deploy/gate';
+import type { Client } from '#services/shared/client/client';
+import type { Time } from '#services/shared/client/wait';
+import type { LiveProgress } from '#services/workflows/deploy/context';
+import type { GateContext } from '#services/workflows/deploy/gate';
 
 /**
  * Resolves with the exit code. Rejects if the program is not installed. With `onOutput`, its output

@@ -6,8 +6,8 @@
 import { createReadStream } from 'node:fs';
 import { access } from 'node:fs/promises';
 import { type Script, sh } from '#lib/process/script';
-import type { NodeJson } from '#services/api-types/cluster';
-import type { Api } from '#services/client/api';
+import type { NodeJson } from '#services/shared/api-types/cluster';
+import type { Api } from '#services/shared/client/api';
 import type { UserContext } from './context.ts';
 
 export interface SshFlags {

@@ -2,16 +2,16 @@
 
 import { warningText } from '#lib/text/warning';
 import { settings } from '#model/settings/table';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
 import type {
   DrainedVolumeJson,
   DrainJson,
   OperationJson,
-} from '#services/api-types/volume-operations';
-import { ApiError, filtersParameter, path } from '#services/client/api';
-import { passGate } from '#services/deploy/gate';
-import { codeOf } from '#services/deploy/wait/reasons';
+} from '#services/shared/api-types/volume-operations';
+import { ApiError, filtersParameter, path } from '#services/shared/client/api';
 import type { UserContext } from '#services/workflows/context/context';
+import { passGate } from '#services/workflows/deploy/gate';
+import { codeOf } from '#services/workflows/deploy/wait/reasons';
 import {
   beginMove,
   type Follower,

@@ -2,16 +2,16 @@
 
 import { readStored } from '#model/settings/read';
 import { settings } from '#model/settings/table';
-import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
 import type {
   DrainJson,
   LeavingTaskJson,
   ReplicaJson,
-} from '#services/api-types/volume-operations';
-import { filtersParameter, path, unlessRefused } from '#services/client/api';
-import { hasFailed } from '#services/deploy/wait/convergence';
-import { stalledMsMax } from '#services/deploy/wait/wait';
+} from '#services/shared/api-types/volume-operations';
+import { filtersParameter, path, unlessRefused } from '#services/shared/client/api';
 import type { WorkflowContext } from '#services/workflows/context/context';
+import { hasFailed } from '#services/workflows/deploy/wait/convergence';
+import { stalledMsMax } from '#services/workflows/deploy/wait/wait';
 import type { Follower } from '#services/workflows/volume-operations/follow';
 import type { Step } from '#services/workflows/volume-operations/text';
 

@@ -1,7 +1,7 @@
 /** Asks the swarm which files a drain would leave on its node. */
 import type { Finding } from '#model/base/finding';
-import type { DrainJson } from '#services/api-types/volume-operations';
-import { type Api, path, unlessUnsupported } from '#services/client/api';
+import type { DrainJson } from '#services/shared/api-types/volume-operations';
+import { type Api, path, unlessUnsupported } from '#services/shared/client/api';
 
 /** What the drain does with the node's volumes; `plain` is that of `node update`. */
 export type DrainKind = 'move' | 'keep' | 'plain';

@@ -1,9 +1,9 @@
 /** Stores the spec of a node, whose version also changes with each of its reports. */
 import { deepEqual } from '#model/base/equal';
-import type { NodeJson } from '#services/api-types/cluster';
-import { path } from '#services/client/api';
-import type { Client } from '#services/client/client';
-import { retryingConflicts } from '#services/client/conflicts';
+import type { NodeJson } from '#services/shared/api-types/cluster';
+import { path } from '#services/shared/client/api';
+import type { Client } from '#services/shared/client/client';
+import { retryingConflicts } from '#services/shared/client/conflicts';
 
 /** Tries again with the node's new version, unless someone has changed its spec since `read`. */
 export async function saveSpec(

@@ -1,6 +1,6 @@
 /** The context of a deployment that nobody watches or interrupts. Its output goes to its journal. */
 import { pause, systemClock } from '#lib/clock';
-import { Client } from '#services/client/client';
+import { Client } from '#services/shared/client/client';
 import type { WorkflowContext } from '#services/workflows/context/context';
 
 export function unattendedContext(socketPath: string): WorkflowContext {

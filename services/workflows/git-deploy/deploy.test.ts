@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { dockerConfigOf } from '#lib/git/registry-logins';
 import type { GitOutcome } from '#model/git/order';
-import { makeImage } from '#services/api/testing/objects';
+import { makeImage } from '#services/daemon/api/testing/objects';
 import { digestOf, Pushes } from './testing/pushes.ts';
 
 const compose = (services: string, rest = ''): Record<string, string> => ({

@@ -2,8 +2,8 @@
 
 import { sh } from '#lib/process/script';
 import { ownMachine } from '#model/rebuild/record';
-import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
-import type { RebuildJson } from '#services/api-types/target-restore';
+import type { NodeJson, SwarmJson } from '#services/shared/api-types/cluster';
+import type { RebuildJson } from '#services/shared/api-types/target-restore';
 import type { UserContext } from '#services/workflows/context/context';
 import {
   readManagers,

@@ -2,11 +2,11 @@
 
 import { visible } from '#lib/text/visible';
 import { shellFor } from '#model/backups/shell';
-import type { Item } from '#services/api-types/derive';
-import type { RebuildJson } from '#services/api-types/target-restore';
-import type { ExecJson } from '#services/api-types/tasks';
-import { hasStatus, path } from '#services/client/api';
-import { NotYet, until } from '#services/client/wait';
+import type { Item } from '#services/shared/api-types/derive';
+import type { RebuildJson } from '#services/shared/api-types/target-restore';
+import type { ExecJson } from '#services/shared/api-types/tasks';
+import { hasStatus, path } from '#services/shared/client/api';
+import { NotYet, until } from '#services/shared/client/wait';
 import type { UserContext } from '#services/workflows/context/context';
 
 export interface RebuildContext extends UserContext {

@@ -3,8 +3,8 @@
 import { shortId } from '#lib/restic/problems';
 import { humanSize } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
-import type { Item } from '#services/api-types/derive';
-import type { RebuildJson } from '#services/api-types/target-restore';
+import type { Item } from '#services/shared/api-types/derive';
+import type { RebuildJson } from '#services/shared/api-types/target-restore';
 import { backupTime } from '#services/workflows/volume-operations/text';
 import { ageOf } from './restore.ts';
 

@@ -2,7 +2,10 @@
 
 import { humanDuration } from '#lib/text/human-duration';
 import { visible } from '#lib/text/visible';
-import type { TargetRestoredJson, TargetRestoreJson } from '#services/api-types/target-restore';
+import type {
+  TargetRestoredJson,
+  TargetRestoreJson,
+} from '#services/shared/api-types/target-restore';
 import type { WorkflowContext } from '#services/workflows/context/context';
 
 export interface AddressFlags {

@@ -1,12 +1,12 @@
 /** Waits until the services of a rebuild run. */
 
 import { visible } from '#lib/text/visible';
-import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
-import type { RebuildJson } from '#services/api-types/target-restore';
-import { NotYet, until } from '#services/client/wait';
-import { patient } from '#services/deploy/wait/elections';
-import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
+import type { ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import type { RebuildJson } from '#services/shared/api-types/target-restore';
+import { NotYet, until } from '#services/shared/client/wait';
 import type { WorkflowContext } from '#services/workflows/context/context';
+import { patient } from '#services/workflows/deploy/wait/elections';
+import { type WaitFlags, waitFor } from '#services/workflows/deploy/wait/wait';
 
 /** A task that has failed at its start may have waited for its database, or may fail again. */
 const watchMs = 30_000;

@@ -5,10 +5,15 @@ import { isAbsolute, join } from 'node:path';
 import { ignoreFileName, parseIgnoreFile } from '#lib/files/dockerignore';
 import { fromBytes } from '#lib/files/walk';
 import { own } from '#lib/objects';
-import type { Api } from '#services/client/api';
-import { baseImagesOf, type Copy, copiesOf, type Triggers } from '#services/compose/build/copies';
-import type { BuildSettings } from '#services/compose/build/settings';
-import { triggersOf } from '#services/deploy/stack/base-triggers';
+import type { Api } from '#services/shared/client/api';
+import {
+  baseImagesOf,
+  type Copy,
+  copiesOf,
+  type Triggers,
+} from '#services/shared/compose/build/copies';
+import type { BuildSettings } from '#services/shared/compose/build/settings';
+import { triggersOf } from '#services/workflows/deploy/stack/base-triggers';
 import { contextPaths, dockerfileOf } from './build-sources.ts';
 import { isPointer, pointerBytesMax } from './content.ts';
 import type { Doubts } from './doubts.ts';

@@ -5,10 +5,10 @@ import { ignoreFileName, keptPaths, parseIgnoreFile } from '#lib/files/dockerign
 import { filesBelow } from '#lib/files/pack-portably';
 import { toBytes } from '#lib/files/walk';
 import { sha256Hex } from '#lib/sha256';
-import { addsRemotes, basesOf, copiedPrefixes } from '#services/compose/build/copies';
-import type { BuildSettings } from '#services/compose/build/settings';
-import type { BuildSources } from '#services/deploy/stack/source';
+import { addsRemotes, basesOf, copiedPrefixes } from '#services/shared/compose/build/copies';
+import type { BuildSettings } from '#services/shared/compose/build/settings';
 import { isRemote, readFirst, requireDirectory } from '#services/workflows/build/sources';
+import type { BuildSources } from '#services/workflows/deploy/stack/source';
 
 interface FileDigest {
   /** A byte string. */

@@ -4,8 +4,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import type { Loose } from '#services/api/testing/harness';
 import { type Outcome, shoal } from '#services/cli/testing/shoal';
+import type { Loose } from '#services/daemon/api/testing/harness';
 import { defaultFiles } from './default-files.ts';
 import { sourceOf } from './source.ts';
 

@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
-import { readBuild } from '#services/compose/build/settings';
-import { bindMountsOf } from '#services/compose/specs/bind-mounts';
+import { readBuild } from '#services/shared/compose/build/settings';
+import { bindMountsOf } from '#services/shared/compose/specs/bind-mounts';
 import type { FilesContext } from './context.ts';
 import { partsDirectory } from './parts.ts';
 import { sourceOf } from './source.ts';

@@ -4,7 +4,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { ShoalError } from '#lib/errors';
 import { ignoreFileName } from '#lib/files/dockerignore';
-import type { BuildSettings } from '#services/compose/build/settings';
+import type { BuildSettings } from '#services/shared/compose/build/settings';
 import type { Checkout } from './context.ts';
 import { partsDirectory } from './parts.ts';
 

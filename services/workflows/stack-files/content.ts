@@ -2,7 +2,7 @@
 import { parseAllDocuments, visit } from 'yaml';
 import { unwrapped } from '#lib/text/secret-text';
 import { decodeLoosely } from '#lib/text/text-file';
-import { parseDotEnv } from '#services/compose/document/dot-env';
+import { parseDotEnv } from '#services/shared/compose/document/dot-env';
 import { sopsFileOf } from './sops-file.ts';
 
 /** The limit of Git LFS. */

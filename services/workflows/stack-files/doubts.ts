@@ -2,7 +2,7 @@
 
 import { join, relative } from 'node:path';
 import { warningText } from '#lib/text/warning';
-import type { Finding } from '#services/deploy/plan/types';
+import type { Finding } from '#services/workflows/deploy/plan/types';
 import { isInside } from './confine.ts';
 import type { FilesContext } from './context.ts';
 

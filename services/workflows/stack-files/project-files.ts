@@ -23,8 +23,8 @@ import {
   modeBits,
   type Owner,
 } from '#model/files/archive';
-import { liesIn, pathFrom } from '#services/deploy/paths/names';
-import type { PathKind, ProjectFiles, Reading } from '#services/deploy/paths/types';
+import { liesIn, pathFrom } from '#services/workflows/deploy/paths/names';
+import type { PathKind, ProjectFiles, Reading } from '#services/workflows/deploy/paths/types';
 import { confine, realDirectoryOf } from './confine.ts';
 import type { Checkout } from './context.ts';
 import { fingerprintOf } from './fingerprint.ts';

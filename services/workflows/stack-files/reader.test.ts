@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import type { Loose } from '#services/api/testing/harness';
 import { shoal } from '#services/cli/testing/shoal';
+import type { Loose } from '#services/daemon/api/testing/harness';
 import { gitToolsPath, skipWithoutGitTools } from '#test/support/git-tools';
 import { keyFileOf } from './decrypt.ts';
 import { StackReader } from './reader.ts';

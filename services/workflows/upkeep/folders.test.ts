@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
+import type { NodeJson, ServiceJson } from '#services/shared/api-types/cluster';
 import { upgradeNotes } from './folders.ts';
 
 function nodes(EngineVersion: string): NodeJson[] {

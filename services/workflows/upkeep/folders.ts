@@ -3,10 +3,10 @@ import { printable } from '#lib/text/printable';
 import { versionSupports } from '#model/levels/table';
 import { isDockerVersion } from '#model/node/engine-version';
 import { settings } from '#model/settings/table';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { isTogether, knownMounts, nodesFor } from '#services/deploy/plan/mounts';
-import { isGlobal } from '#services/deploy/wait/convergence';
-import { versionOf } from '#services/service-spec/engine-version';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import { versionOf } from '#services/shared/service-spec/engine-version';
+import { isTogether, knownMounts, nodesFor } from '#services/workflows/deploy/plan/mounts';
+import { isGlobal } from '#services/workflows/deploy/wait/convergence';
 
 export function dataFolders(service: ServiceJson, tasks: readonly TaskJson[] = []): string[] {
   return (isGlobal(service) ? [] : knownMounts({ tasks }, service.Spec))

@@ -3,7 +3,7 @@
  * such as etcd. If the member on its own node stopped at the same time, its lock would have to expire.
  */
 import { settings } from '#model/settings/table';
-import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
+import type { NodeJson, ServiceJson } from '#services/shared/api-types/cluster';
 import { nameOf, readyCount } from './plan.ts';
 import { awaitStep } from './steps.ts';
 import type { Upkeep } from './types.ts';

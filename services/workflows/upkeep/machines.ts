@@ -2,7 +2,7 @@
 
 import { sh } from '#lib/process/script';
 import { rebootRequiredFile } from '#model/node/reboot';
-import type { NodeJson } from '#services/api-types/cluster';
+import type { NodeJson } from '#services/shared/api-types/cluster';
 import type { UserContext } from '#services/workflows/context/context';
 import {
   packageKind,

@@ -4,9 +4,9 @@ import { compareNatural } from '#lib/text/natural';
 import { oldestRelease, refusesVersion } from '#model/levels/table';
 import { isDockerVersion } from '#model/node/engine-version';
 import { type RebootMark, rebootMarkOf } from '#model/node/reboot';
-import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
-import { isJob } from '#services/deploy/wait/convergence';
-import { versionOf } from '#services/service-spec/engine-version';
+import type { NodeJson, ServiceJson } from '#services/shared/api-types/cluster';
+import { versionOf } from '#services/shared/service-spec/engine-version';
+import { isJob } from '#services/workflows/deploy/wait/convergence';
 import type { Member, Package } from './types.ts';
 
 /** A command that is repeated later than this reboots all nodes again. */

@@ -9,8 +9,8 @@ import { isHarmful } from '#model/base/finding';
 import { type RebootMark, withRebootMark } from '#model/node/reboot';
 import { settings } from '#model/settings/table';
 import { routeLabel } from '#model/settings/types/route';
-import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
-import { delay } from '#services/client/wait';
+import type { NodeJson, ServiceJson } from '#services/shared/api-types/cluster';
+import { delay } from '#services/shared/client/wait';
 import { mayLeaveData } from './folders.ts';
 import { handOverPrimaries } from './hand-over.ts';
 import {

@@ -4,9 +4,9 @@ import { messageOf } from '#lib/errors';
 import { Exit } from '#lib/process/exit';
 import { durationText } from '#lib/text/units';
 import { nsPerMs } from '#lib/time-units';
-import type { NodeJson } from '#services/api-types/cluster';
-import { untilClear, type Wait } from '#services/client/wait';
-import { versionOf } from '#services/service-spec/engine-version';
+import type { NodeJson } from '#services/shared/api-types/cluster';
+import { untilClear, type Wait } from '#services/shared/client/wait';
+import { versionOf } from '#services/shared/service-spec/engine-version';
 import {
   type Counts,
   isCatchingUp,

@@ -1,11 +1,11 @@
 /** `Swarm` through the API of the client's manager, which restarts in its turn like any other. */
 
 import { systemClock, within } from '#lib/clock';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import type { StatusJson } from '#services/api-types/status';
-import type { OperationJson } from '#services/api-types/volume-operations';
-import { ApiError, path } from '#services/client/api';
-import { retrying } from '#services/client/wait';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import type { StatusJson } from '#services/shared/api-types/status';
+import type { OperationJson } from '#services/shared/api-types/volume-operations';
+import { ApiError, path } from '#services/shared/client/api';
+import { retrying } from '#services/shared/client/wait';
 import type { UserContext } from '#services/workflows/context/context';
 import { drainNode } from '#services/workflows/drain/drain';
 import { leftFiles } from '#services/workflows/drain/left-files';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
 import { canSpareReplica, lastingLosses } from './tasks.ts';
 
 const node = { ID: 'n1', Description: { Hostname: 'w1' } } as NodeJson;

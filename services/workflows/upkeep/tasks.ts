@@ -1,8 +1,8 @@
 /** Says what a reboot means for the tasks of its node. Pure. */
 
 import { settings } from '#model/settings/table';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { isGlobal, isJob } from '#services/deploy/wait/convergence';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import { isGlobal, isJob } from '#services/workflows/deploy/wait/convergence';
 import { dataFolders, mayLeaveData } from './folders.ts';
 import { isOpen, nameOf, readyCount } from './plan.ts';
 

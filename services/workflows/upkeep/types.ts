@@ -1,8 +1,8 @@
 /** What a rolling upgrade or reboot needs of the swarm, of its machines and of the user. */
 
 import type { Finding } from '#model/base/finding';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import type { Time } from '#services/client/wait';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import type { Time } from '#services/shared/client/wait';
 
 /** What a machine says about itself. */
 export interface Facts {

@@ -1,7 +1,7 @@
 /** Installs a package on one node after the other. Containers keep running, so it drains none. */
 import { messageOf } from '#lib/errors';
-import type { NodeJson } from '#services/api-types/cluster';
-import { versionOf } from '#services/service-spec/engine-version';
+import type { NodeJson } from '#services/shared/api-types/cluster';
+import { versionOf } from '#services/shared/service-spec/engine-version';
 import { upgradeNotes } from './folders.ts';
 import { daemonVersionOf, majorityWarnings, nameOf, planUpgrade, runningCounts } from './plan.ts';
 import { awaitReturn, awaitServices, inTurn, refuse, requireMajority, survey } from './steps.ts';

@@ -3,12 +3,12 @@
 import { messageOf } from '#lib/errors';
 import { withInterrupt } from '#lib/process/exit';
 import { warningText } from '#lib/text/warning';
-import type { OperationJson, ReplicaJson } from '#services/api-types/volume-operations';
-import { ApiError, hasStatus, path } from '#services/client/api';
-import type { Client } from '#services/client/client';
-import { NotYet, type Retry, retrying, until } from '#services/client/wait';
-import { stalledMsMax } from '#services/deploy/wait/wait';
+import type { OperationJson, ReplicaJson } from '#services/shared/api-types/volume-operations';
+import { ApiError, hasStatus, path } from '#services/shared/client/api';
+import type { Client } from '#services/shared/client/client';
+import { NotYet, type Retry, retrying, until } from '#services/shared/client/wait';
 import type { WorkflowContext } from '#services/workflows/context/context';
+import { stalledMsMax } from '#services/workflows/deploy/wait/wait';
 import { failureText, isEnded, type Step, StepDisplay, stepOf, successText } from './text.ts';
 
 /** Enough for an election, and for a restart of the daemon that this client talks to. */

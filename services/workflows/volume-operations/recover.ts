@@ -2,9 +2,9 @@
 
 import { messageOf } from '#lib/errors';
 import { warningText } from '#lib/text/warning';
-import type { NodeVolumeJson } from '#services/api-types/node';
-import type { BackupStatusJson, VolumeBackupJson } from '#services/api-types/storage';
-import { ApiError, path } from '#services/client/api';
+import type { BackupStatusJson, VolumeBackupJson } from '#services/shared/api-types/backups';
+import type { NodeVolumeJson } from '#services/shared/api-types/node';
+import { ApiError, path } from '#services/shared/client/api';
 import type { UserContext } from '#services/workflows/context/context';
 import { following, throwAll } from './follow.ts';
 import { carryOut, type Plan, planRestore, type RestoreFlags } from './restore.ts';

@@ -2,11 +2,11 @@
 
 import { capitalize } from '#lib/text/human';
 import type { Finding } from '#model/base/finding';
-import type { OperationJson } from '#services/api-types/volume-operations';
-import { path } from '#services/client/api';
-import { passGate } from '#services/deploy/gate';
-import { parseAt } from '#services/parse/backup-time';
+import type { OperationJson } from '#services/shared/api-types/volume-operations';
+import { path } from '#services/shared/client/api';
+import { parseAt } from '#services/shared/parse/backup-time';
 import type { UserContext } from '#services/workflows/context/context';
+import { passGate } from '#services/workflows/deploy/gate';
 import { type FollowFlags, followOperations } from './follow.ts';
 import { chosenText, operationText } from './text.ts';
 

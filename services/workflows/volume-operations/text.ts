@@ -2,10 +2,10 @@
 
 import { humanSize } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
-import type { BackupJson } from '#services/api-types/storage';
-import type { OperationJson } from '#services/api-types/volume-operations';
-import { Display, pipePeriodMs } from '#services/deploy/wait/display';
+import type { BackupJson } from '#services/shared/api-types/backups';
+import type { OperationJson } from '#services/shared/api-types/volume-operations';
 import type { WorkflowContext } from '#services/workflows/context/context';
+import { Display, pipePeriodMs } from '#services/workflows/deploy/wait/display';
 
 export function isEnded({ Phase }: OperationJson): boolean {
   return Phase === 'succeeded' || Phase === 'failed';

@@ -1,6 +1,6 @@
 /** The requests to the Docker API that the measurements need. */
 import { nsPerSecond } from '#lib/time-units';
-import type { NodeJson, TaskJson } from '#services/api-types/cluster';
+import type { NodeJson, TaskJson } from '#services/shared/api-types/cluster';
 import { HttpClient, removersMax } from '../http.ts';
 import { until } from '../until.ts';
 import { type Cluster, hostsOf } from './cluster.ts';

@@ -1,6 +1,6 @@
 /** How soon a new route answers, and what many routes cost a node. */
 import { readFileSync } from 'node:fs';
-import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import type { EdgeLab } from '../../e2e/edge/edge-lab.ts';
 import { recordedPid } from '../../e2e/support/lab-folder.ts';
 import { secondsSince } from '../skeleton/measurement.ts';

@@ -6,7 +6,7 @@ import { systemRandom } from '#lib/random';
 import { systemTransport } from '#lib/rpc/transport';
 import { TablesMessage } from '#proto/gen/shoal';
 import { NodeSpecAvailability } from '#proto/gen/swarm';
-import { joinCluster } from '#services/node/identity/join';
+import { joinCluster } from '#services/daemon/node/identity/join';
 import { serveMethods } from '../processes/methods.ts';
 import { pause } from '../until.ts';
 import { dialedBy } from './addresses.ts';

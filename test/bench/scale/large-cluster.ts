@@ -6,7 +6,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { must } from '#lib/assert';
 import { defaultGatewayRange } from '#model/network/gateway-range';
-import type { NodeJson } from '#services/api-types/cluster';
+import type { NodeJson } from '#services/shared/api-types/cluster';
 import { Lab } from '../../e2e/support/lab.ts';
 import { labScript, recordedPid } from '../../e2e/support/lab-folder.ts';
 import { HttpClient } from '../http.ts';

@@ -22,9 +22,9 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { Connections } from '#services/node/connections';
-import { type Material, tlsInfoOf } from '#services/node/identity/material';
-import { sessionClients } from '#services/node/session-clients';
+import { Connections } from '#services/daemon/node/connections';
+import { type Material, tlsInfoOf } from '#services/daemon/node/identity/material';
+import { sessionClients } from '#services/daemon/node/session-clients';
 import { pause } from '../until.ts';
 import { dialedBy } from './addresses.ts';
 import { SimulatedNetwork } from './simulated-network.ts';

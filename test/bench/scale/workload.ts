@@ -3,7 +3,7 @@
  * stacks share one overlay network, and each of the others has its own. In every fourth stack one
  * service publishes a port, so its tasks concern all nodes.
  */
-import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import type { HttpClient } from '../http.ts';
 import { until } from '../until.ts';
 

@@ -1,6 +1,6 @@
 /** Measures time and CPU to start the replicas of a service, and the time to remove them. */
 
-import type { TaskJson } from '#services/api-types/cluster';
+import type { TaskJson } from '#services/shared/api-types/cluster';
 import { median } from '../../measure/summary.ts';
 import {
   containersOf,

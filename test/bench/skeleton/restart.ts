@@ -1,5 +1,5 @@
 /** Measures the start of a worker's daemon that had 20 running tasks when it was stopped. */
-import type { InfoJson } from '#services/api-types/node';
+import type { InfoJson } from '#services/shared/api-types/node';
 import { HttpClient } from '../http.ts';
 import { until } from '../until.ts';
 import { type Measurement, stepMs } from './measurement.ts';

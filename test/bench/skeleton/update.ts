@@ -1,5 +1,5 @@
 /** Measures a rolling update, from the request until every task runs the new image. */
-import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import { imageNew } from '../cluster/images.ts';
 import { createService, serviceSpec } from '../cluster/swarm-api.ts';
 import { type Measurement, secondsSince } from './measurement.ts';

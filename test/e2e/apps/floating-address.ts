@@ -1,7 +1,7 @@
 /** A floating address on the LAN of a lab. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import type { StatusJson } from '#services/api-types/status';
+import type { StatusJson } from '#services/shared/api-types/status';
 import type { Ask } from '../edge/client.ts';
 import { waitFor } from '../support/wait.ts';
 import { type AppsLab, deadlineMs } from './lab.ts';

@@ -1,6 +1,6 @@
 /** The database of a stack of the example `postgres-ha`. */
 import assert from 'node:assert/strict';
-import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import { waitFor } from '../support/wait.ts';
 import { type AppsLab, deadlineMs } from './lab.ts';
 

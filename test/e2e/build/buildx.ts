@@ -1,7 +1,7 @@
 /** The calls of buildx's docker-container driver after its pull, with a stand-in for BuildKit. */
 
 import assert from 'node:assert/strict';
-import type { ContainerJson } from '#services/api-types/node';
+import type { ContainerJson } from '#services/shared/api-types/node';
 import { mustRun } from '../support/command.ts';
 import { lab } from '../support/large-lab.ts';
 

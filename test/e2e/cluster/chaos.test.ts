@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { seededRandom } from '#lib/random';
-import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import { checkLinearizable } from '../../lin/check.ts';
 import type { Operation } from '../../lin/history.ts';
 import {

@@ -4,10 +4,10 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import type { ServiceJson } from '#services/api-types/cluster';
-import type { DeploymentJson, DeploymentsJson } from '#services/api-types/deployments';
-import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
-import type { StatusJson } from '#services/api-types/status';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
+import type { DeploymentJson, DeploymentsJson } from '#services/shared/api-types/deployments';
+import type { FollowedStackJson, FollowedStacksJson } from '#services/shared/api-types/git';
+import type { StatusJson } from '#services/shared/api-types/status';
 import { GitServer, sshd, switchAddress } from '../support/git-server.ts';
 import { Lab } from '../support/lab.ts';
 import { waitFor } from '../support/wait.ts';

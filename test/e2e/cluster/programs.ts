@@ -1,7 +1,7 @@
 /** What nodes and `shoal doctor` know of the machine's programs. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { BackupStatusJson } from '#services/api-types/storage';
+import type { BackupStatusJson } from '#services/shared/api-types/backups';
 import { type } from '../support/manual.ts';
 import { lab } from '../support/small-lab.ts';
 

@@ -1,8 +1,8 @@
 /** A lab as the story of a combination uses it. */
 import assert from 'node:assert/strict';
 import { PortConfigPublishMode, type ServiceSpec } from '#proto/gen/swarm';
-import { serviceSpec } from '#services/api/convert/spec/service-spec';
-import type { ServiceJson } from '#services/api-types/cluster';
+import { serviceSpec } from '#services/daemon/api/convert/spec/service-spec';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import {
   broken,
   type Seen,

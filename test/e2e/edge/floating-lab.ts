@@ -1,7 +1,7 @@
 /** Three managers with a site, and clients in the switch that ask for it at a floating address. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { StatusJson } from '#services/api-types/status';
+import type { StatusJson } from '#services/shared/api-types/status';
 import { waitFor } from '../support/wait.ts';
 import { EdgeLab } from './edge-lab.ts';
 

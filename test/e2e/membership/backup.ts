@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
-import type { SwarmJson } from '#services/api-types/cluster';
+import type { SwarmJson } from '#services/shared/api-types/cluster';
 import { lab } from '../support/large-lab.ts';
 import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';

@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import type { InfoJson } from '#services/api-types/node';
+import type { InfoJson } from '#services/shared/api-types/node';
 import type { Lab, NodeJson } from '../support/lab.ts';
 import { waitFor } from '../support/wait.ts';
 

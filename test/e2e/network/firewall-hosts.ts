@@ -1,7 +1,7 @@
 /** Runs the commands of firewalls on lab hosts, and shows what a machine outside the swarm reaches. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import type { FindingJson } from '#services/doctor/types';
+import type { FindingJson } from '#services/cli/doctor/types';
 import type { Lab } from '../support/lab.ts';
 import { type } from '../support/manual.ts';
 import { waitFor } from '../support/wait.ts';

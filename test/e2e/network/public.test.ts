@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import type { StatusJson } from '#services/api-types/status';
+import type { StatusJson } from '#services/shared/api-types/status';
 import { skip, version } from '../apps/mixed-lab.ts';
 import { mustRun } from '../support/command.ts';
 import { long } from '../support/long.ts';

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ServiceJson, VerifyJson } from '#services/api-types/cluster';
+import type { ServiceJson, VerifyJson } from '#services/shared/api-types/cluster';
 import type { CommandResult } from '../support/command.ts';
 import type { Lab } from '../support/lab.ts';
 import { waitFor } from '../support/wait.ts';

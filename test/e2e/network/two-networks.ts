@@ -5,7 +5,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';

@@ -1,7 +1,7 @@
 /** The metrics of real daemons and containers. */
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { total } from '#services/metrics/testing/scraped';
+import { total } from '#services/daemon/metrics/testing/scraped';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
 

@@ -4,9 +4,9 @@
 
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type * as api from '#services/api-types/cluster';
-import type { ContainerSummaryJson } from '#services/api-types/node';
-import { ownUserAgent } from '#services/client/api';
+import type * as api from '#services/shared/api-types/cluster';
+import type { ContainerSummaryJson } from '#services/shared/api-types/node';
+import { ownUserAgent } from '#services/shared/client/api';
 import { type HttpResponse, httpRequest } from '../../support/http-request.ts';
 import { type CommandResult, mustRun, run } from './command.ts';
 import { keepLogs } from './daemon-logs.ts';

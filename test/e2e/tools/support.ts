@@ -1,7 +1,7 @@
 /** The images that the tools deploy, and what the tests check after each of their runs. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import { deadlineMs, info } from '../membership/swarm.ts';
 import { bareLab as lab } from '../support/bare-lab.ts';
 import { buildImages } from '../support/images.ts';

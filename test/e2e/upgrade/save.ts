@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DeploymentsJson } from '#services/api-types/deployments';
+import type { DeploymentsJson } from '#services/shared/api-types/deployments';
 import { startPebble } from '../edge/pebble.ts';
 import { encrypt, provideDecryption } from '../support/age.ts';
 import { mustRun } from '../support/command.ts';

@@ -1,7 +1,7 @@
 /** A user skips a release. The older nodes are refused, and keep their containers until they follow. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import type { StatusJson } from '#services/api-types/status';
+import type { StatusJson } from '#services/shared/api-types/status';
 import { deadlineMs } from '../apps/lab.ts';
 import { MixedLab, release, skip } from '../apps/mixed-lab.ts';
 import { long } from '../support/long.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
-import type { BackupStatusJson } from '#services/api-types/storage';
+import type { BackupStatusJson } from '#services/shared/api-types/backups';
 import { s3Credentials } from '../../support/storage-tools.ts';
 import { mustRun, run } from '../support/command.ts';
 import { long } from '../support/long.ts';

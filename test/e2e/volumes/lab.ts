@@ -1,7 +1,7 @@
 /** The lab of the tests for volumes. The S3 server's data and the ledgers' logs outlive it. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { OperationJson } from '#services/api-types/volume-operations';
+import type { OperationJson } from '#services/shared/api-types/volume-operations';
 import { s3Command, s3PortCount } from '../../support/storage-tools.ts';
 import { buildImages } from '../support/images.ts';
 import { Lab } from '../support/lab.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import type { StatusJson, SwarmProblemJson } from '#services/api-types/status';
+import type { StatusJson, SwarmProblemJson } from '#services/shared/api-types/status';
 import { mustRun } from '../support/command.ts';
 import { waitFor } from '../support/wait.ts';
 import { deadlineMs, lab, outside, shared } from './lab.ts';

@@ -129,7 +129,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'a manager whose log has failed stays out until it is restarted',
     needs: ['full disk'],
-    path: 'services/node/local-manager.ts',
+    path: 'services/daemon/node/local-manager.ts',
     search: 'onFatal: deps.onFailed,',
     replace: 'onFatal: () => undefined,',
     by: 'cluster',

@@ -142,7 +142,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'a follower refuses a write whose connection to the leader broke after it was sent',
     needs: ['leader stops at a write'],
-    path: 'services/node/control-route.ts',
+    path: 'services/daemon/node/control-route.ts',
     search: "error.details.sent === 'maybe'",
     replace: 'false',
     by: 'cluster',

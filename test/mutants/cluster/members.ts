@@ -5,7 +5,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'a demoted manager keeps its Raft log',
     needs: ['demote'],
-    path: 'services/node/membership/demote.ts',
+    path: 'services/daemon/node/membership/demote.ts',
     search: '  await node.removeManagerState();\n',
     replace: '',
     by: 'cluster',
@@ -13,7 +13,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'a power cut brings back the membership of a node that has left',
     needs: ['leave'],
-    path: 'services/node/membership/remove-membership.ts',
+    path: 'services/daemon/node/membership/remove-membership.ts',
     search: '  await sync();\n  await disk.removeTree(swarm);\n  await sync();\n',
     replace: '  await disk.removeTree(swarm);\n',
     by: 'cluster',
@@ -21,7 +21,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'a node that leaves keeps the containers of its tasks',
     needs: ['leave'],
-    path: 'services/node/membership/remove-membership.ts',
+    path: 'services/daemon/node/membership/remove-membership.ts',
     search: '    await runtime.containers.remove(id).then(removeFiles).catch(failed);\n',
     replace: '',
     by: 'cluster',

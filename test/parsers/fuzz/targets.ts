@@ -7,10 +7,10 @@ import { targetOf } from '#machine/builds/dockerfile/testing/plans';
 import { type LogOrigin, logTag } from '#model/logging/log-origin';
 import { expandData, expandTemplate, templateContextOf } from '#model/templates/expand';
 import { Annotations, Task } from '#proto/gen/swarm';
-import { parseFilters } from '#services/api/http/filters';
-import { parseDotEnv } from '#services/compose/document/dot-env';
-import { loadProject } from '#services/compose/testing/compose-project';
-import { parseEnvFile } from '#services/parse/env-file';
+import { parseFilters } from '#services/daemon/api/http/filters';
+import { parseDotEnv } from '#services/shared/compose/document/dot-env';
+import { loadProject } from '#services/shared/compose/testing/compose-project';
+import { parseEnvFile } from '#services/shared/parse/env-file';
 import { problemOf } from '#services/takeover/state/problems';
 import { readScriptedLog } from './docker-log.ts';
 

@@ -2,9 +2,9 @@
 import { parseNestedJson } from '#lib/text/nested-json';
 import { context, createFixture } from '#manager/control/testing/fixture';
 import { ListTasksRequest, ListTasksRequestFilters, Task } from '#proto/gen/swarm';
-import { Reader } from '#services/api/convert/reader';
-import { networkSettingsOf } from '#services/api/convert/run/network-settings';
-import { bodyJsonLimits } from '#services/api/limits';
+import { Reader } from '#services/daemon/api/convert/reader';
+import { networkSettingsOf } from '#services/daemon/api/convert/run/network-settings';
+import { bodyJsonLimits } from '#services/daemon/api/limits';
 import type { Parse, ParserRow } from '../row.ts';
 
 /** Lists one task of each service, filtered by service IDs like `docker service ps`. */

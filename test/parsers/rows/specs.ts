@@ -15,9 +15,9 @@ import {
   Task,
   TaskSpec,
 } from '#proto/gen/swarm';
-import { parseDotEnv } from '#services/compose/document/dot-env';
-import { loadCompose } from '#services/compose/load';
-import { parseEnvFile } from '#services/parse/env-file';
+import { parseDotEnv } from '#services/shared/compose/document/dot-env';
+import { loadCompose } from '#services/shared/compose/load';
+import { parseEnvFile } from '#services/shared/parse/env-file';
 import type { Parse, ParserRow } from '../row.ts';
 
 /**

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
-import { nodeJson } from '#services/api/convert/node';
+import { nodeJson } from '#services/daemon/api/convert/node';
 import { formSwarm } from './form.ts';
 import { simulate } from './story.ts';
 import { deploy, specOf } from './support/services.ts';

@@ -14,7 +14,7 @@ import { FakeRuntime } from '#machine/runtime/testing/fake';
 import type { FakeProgram } from '#machine/runtime/testing/fake-container';
 import type { ContainerRequest } from '#machine/runtime/types';
 import { modelPlaces } from '#machine/testing/model-host';
-import type { LocalManagerDeps } from '#services/node/local-manager';
+import type { LocalManagerDeps } from '#services/daemon/node/local-manager';
 import { type ClockError, SimProcess } from '../world/process.ts';
 import type { Stacks } from '../world/transport/stacks.ts';
 import type { World } from '../world/world.ts';

@@ -1,6 +1,6 @@
 /**
  * A whole swarm on simulated hosts, whose wall clocks pass years in steps of a week. The short form,
- * with one node, is `services/node/identity/years.test.ts`.
+ * with one node, is `services/daemon/node/identity/years.test.ts`.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

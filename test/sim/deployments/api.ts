@@ -1,16 +1,16 @@
 /** A client that calls the real routes of a simulated manager, without HTTP. */
 import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
-import { EventHub } from '#services/api/events/hub';
-import { bind, Router } from '#services/api/http/router';
-import { buildCallbacks } from '#services/api/routes/build/callbacks';
-import type { RouteDeps } from '#services/api/routes/deps';
-import { OpenDryRuns } from '#services/api/routes/dry-run/open-runs';
-import { PinWarnings } from '#services/api/routes/node/pin-warnings';
-import { LocalClient } from '#services/api/routes/stack/local-client';
-import { routeTable } from '#services/api/routes/table';
-import { FakeBackend } from '#services/api/testing/fake-backend';
-import type { Api } from '#services/client/api';
+import { EventHub } from '#services/daemon/api/events/hub';
+import { bind, Router } from '#services/daemon/api/http/router';
+import { buildCallbacks } from '#services/daemon/api/routes/build/callbacks';
+import type { RouteDeps } from '#services/daemon/api/routes/deps';
+import { OpenDryRuns } from '#services/daemon/api/routes/dry-run/open-runs';
+import { PinWarnings } from '#services/daemon/api/routes/node/pin-warnings';
+import { LocalClient } from '#services/daemon/api/routes/stack/local-client';
+import { routeTable } from '#services/daemon/api/routes/table';
+import { FakeBackend } from '#services/daemon/api/testing/fake-backend';
+import type { Api } from '#services/shared/client/api';
 import type { SimHost } from '../cluster/host.ts';
 
 /** The swarm is the host's. What concerns only one node, such as builds, is a fake. */

@@ -2,7 +2,7 @@
  * Derives from two scenes what a plan had to say, and what else it was allowed to say. It uses no
  * code of the plan. Data is a volume or folder on one node.
  */
-import type { Finding } from '#services/deploy/plan/types';
+import type { Finding } from '#services/workflows/deploy/plan/types';
 import { nodes } from './files.ts';
 import { type Replica, replicasOf, type Scene, type Sites, sourcesOf, usersOf } from './scene.ts';
 

@@ -1,7 +1,7 @@
 /** An API server with a builder that tests control, and a client of it. */
 import type { TestContext } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { Harness } from '#services/api/testing/harness';
+import { Harness } from '#services/daemon/api/testing/harness';
 import type { BuildRequest, Report } from '../../types.ts';
 import { FakeBuildx } from './fake-buildx.ts';
 

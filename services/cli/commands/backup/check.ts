@@ -1,12 +1,12 @@
 /** `shoal backup check` and `repair`: ask the leader, wait, and say what it has found. */
 
 import { visible } from '#lib/text/visible';
-import type { BackupsJson, BackupTargetJson } from '#services/api-types/storage';
-import { requireConsent } from '#services/terminal/consent';
+import type { BackupsJson, BackupTargetJson } from '#services/shared/api-types/backups';
 import { type Follower, following, throwAll } from '#services/workflows/volume-operations/follow';
 import { backupId, backupTime } from '#services/workflows/volume-operations/text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { requireConsent } from '../../terminal/consent.ts';
 import { routeOf, targetsPath } from './target.ts';
 
 interface CheckFlags {

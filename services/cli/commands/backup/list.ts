@@ -11,7 +11,7 @@ import type {
   BackupStatusJson,
   BackupsJson,
   VolumeBackupJson,
-} from '#services/api-types/storage';
+} from '#services/shared/api-types/backups';
 import type { ChoiceFlags } from '#services/workflows/volume-operations/restore';
 import { backupId, backupTime } from '#services/workflows/volume-operations/text';
 import type { ShoalCommand } from '../../command.ts';

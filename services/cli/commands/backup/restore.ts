@@ -1,7 +1,6 @@
 /** `shoal backup restore`. */
 
 import { Option } from 'commander';
-import { withQuestions } from '#services/terminal/consent';
 import { throwAll } from '#services/workflows/volume-operations/follow';
 import {
   carryOut,
@@ -10,6 +9,7 @@ import {
 } from '#services/workflows/volume-operations/restore';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { withQuestions } from '../../terminal/consent.ts';
 import { notEmpty } from '../not-empty.ts';
 import { addChoiceOptions } from './choice.ts';
 

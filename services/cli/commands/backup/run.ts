@@ -1,9 +1,9 @@
 /** `shoal backup run`: backs up volumes and the cluster's state now. */
 import { Option } from 'commander';
-import type { NodeVolumeJson } from '#services/api-types/node';
-import type { BackupRunJson, BackupStatusJson } from '#services/api-types/storage';
-import type { OperationJson } from '#services/api-types/volume-operations';
-import { hasStatus } from '#services/client/api';
+import type { BackupRunJson, BackupStatusJson } from '#services/shared/api-types/backups';
+import type { NodeVolumeJson } from '#services/shared/api-types/node';
+import type { OperationJson } from '#services/shared/api-types/volume-operations';
+import { hasStatus } from '#services/shared/client/api';
 import {
   type FollowFlags,
   followOperations,

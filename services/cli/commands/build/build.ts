@@ -3,13 +3,13 @@ import { rm, writeFile } from 'node:fs/promises';
 import type { Command } from 'commander';
 import { humanSize } from '#lib/text/human';
 import { parseBytes, parsePairs } from '#lib/text/units';
-import { filtersParameter } from '#services/client/api';
-import { envEntry } from '#services/parse/env-file';
-import { confirms } from '#services/terminal/ask';
+import { filtersParameter } from '#services/shared/client/api';
+import { envEntry } from '#services/shared/parse/env-file';
 import { sendBuild } from '#services/workflows/build/send';
 import { readSecret } from '#services/workflows/build/sources';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { confirms } from '../../terminal/ask.ts';
 
 interface BuildFlags {
   readonly tag: readonly string[];

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { after, before, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { Harness } from '#services/api/testing/harness';
+import { Harness } from '#services/daemon/api/testing/harness';
 import { shoal } from '../../testing/shoal.ts';
 
 const id = `sha256:${'ab'.repeat(32)}`;

@@ -4,12 +4,12 @@ import type { IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import type { Command } from 'commander';
 import { Exit } from '#lib/process/exit';
-import type { ContainerJson } from '#services/api-types/node';
-import { path } from '#services/client/api';
-import type { Talk } from '#services/client/client';
-import type { TerminalSize } from '#services/terminal/console';
+import type { ContainerJson } from '#services/shared/api-types/node';
+import { path } from '#services/shared/client/api';
+import type { Talk } from '#services/shared/client/client';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import type { TerminalSize } from '../../terminal/console.ts';
 import { connectUser, followSize, requireKeyboard, sizeQuery } from './session.ts';
 
 export interface AttachOptions {

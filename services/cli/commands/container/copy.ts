@@ -5,7 +5,7 @@ import { posix } from 'node:path';
 import { messageOf } from '#lib/errors';
 import { unpackPortably } from '#lib/files/unpack-portably';
 import { warningText } from '#lib/text/warning';
-import { chunksOf, hasStatus, path } from '#services/client/api';
+import { chunksOf, hasStatus, path } from '#services/shared/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { isLocalDirectory, localTarget, packLocal } from './copy-local.ts';

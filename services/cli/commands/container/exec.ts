@@ -1,12 +1,12 @@
 /** `shoal exec` and `top`: processes in the running containers of this node. */
 import type { Command } from 'commander';
 import { Exit } from '#lib/process/exit';
-import { path } from '#services/client/api';
-import type { Console, TerminalSize } from '#services/terminal/console';
-import { printTable } from '#services/terminal/table';
+import { path } from '#services/shared/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type ProcessFlags, readEnvironment } from '../../environment.ts';
+import type { Console, TerminalSize } from '../../terminal/console.ts';
+import { printTable } from '../../terminal/table.ts';
 import {
   connectUser,
   followSize,

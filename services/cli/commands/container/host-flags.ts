@@ -3,7 +3,7 @@ import { type Command, Option } from 'commander';
 import { parseBytes, parseCpus, parseInteger, parsePairs } from '#lib/text/units';
 import { isCdiName, parseDevice } from '#model/kernel/devices';
 import { parseGpus } from '#model/settings/types/gpus';
-import { parseUlimit } from '../../../parse/ulimit.ts';
+import { parseUlimit } from '#services/shared/parse/ulimit';
 import { collect } from '../../collect.ts';
 
 type Parse = (text: string, flag: string) => unknown;

@@ -1,7 +1,7 @@
 /** `shoal start`, `stop`, `kill`, `rm` and the other commands for the state of containers. */
 import type { Command } from 'commander';
 import { Exit } from '#lib/process/exit';
-import { path } from '#services/client/api';
+import { path } from '#services/shared/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { changeEach, forEachName } from '../each.ts';

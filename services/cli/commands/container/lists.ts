@@ -2,8 +2,8 @@
 
 import type { Command } from 'commander';
 import { ellipsis, labelsText, secondsAgo, shortId } from '#lib/text/human';
-import type { ContainerJson, ContainerSummaryJson } from '#services/api-types/node';
-import { filtersParameter, path } from '#services/client/api';
+import type { ContainerJson, ContainerSummaryJson } from '#services/shared/api-types/node';
+import { filtersParameter, path } from '#services/shared/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type FilterFlags, printList } from '../../output/list.ts';

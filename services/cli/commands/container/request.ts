@@ -1,10 +1,10 @@
 /** Builds the API request of `shoal run` and `create` from the flags. Pure. */
 import { parsePairs } from '#lib/text/units';
-import type { MountJson } from '#services/api-types/specs';
-import type { TerminalSize } from '#services/terminal/console';
-import { parseMount } from '../../../parse/mount.ts';
-import { parsePublish } from '../../../parse/port.ts';
+import type { MountJson } from '#services/shared/api-types/specs';
+import { parseMount } from '#services/shared/parse/mount';
+import { parsePublish } from '#services/shared/parse/port';
 import type { ProcessFlags } from '../../environment.ts';
+import type { TerminalSize } from '../../terminal/console.ts';
 import { hostFieldsOf } from './host-flags.ts';
 
 export interface ContainerFlags extends ProcessFlags {

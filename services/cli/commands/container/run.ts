@@ -7,7 +7,7 @@ import type { Command } from 'commander';
 import { readTextFile } from '#lib/files/read-text';
 import { Exit } from '#lib/process/exit';
 import { isRefusedAs } from '#model/reasons/refusals';
-import { hasStatus, path } from '#services/client/api';
+import { hasStatus, path } from '#services/shared/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { readEnvironment } from '../../environment.ts';

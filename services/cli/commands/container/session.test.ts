@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Console, TerminalSize } from '#services/terminal/console';
+import type { Console, TerminalSize } from '../../terminal/console.ts';
 import { followSize } from './session.ts';
 
 test('the window changes twice, and the first request is slow → the last size arrives last', async () => {

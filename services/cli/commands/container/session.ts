@@ -1,7 +1,7 @@
 /** Connects the user with a process in a container: keys, input, output, size of the terminal. */
-import type { Talk } from '#services/client/client';
-import { readFrames } from '#services/client/frames';
-import type { Console, TerminalSize } from '#services/terminal/console';
+import type { Talk } from '#services/shared/client/client';
+import { readFrames } from '#services/shared/client/frames';
+import type { Console, TerminalSize } from '../../terminal/console.ts';
 
 export interface SessionOptions {
   readonly hasTerminal: boolean;

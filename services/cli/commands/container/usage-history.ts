@@ -1,10 +1,10 @@
 /** `shoal service stats --since`: past samples of tasks, from the archive in NATS. */
-import type { SampleJson } from '#services/api-types/node';
-import { linesOf, path } from '#services/client/api';
-import { printTable } from '#services/terminal/table';
-import { parseTimestamp } from '../../../parse/timestamp.ts';
+import type { SampleJson } from '#services/shared/api-types/node';
+import { linesOf, path } from '#services/shared/client/api';
+import { parseTimestamp } from '#services/shared/parse/timestamp';
 import type { Context } from '../../context.ts';
 import type { FormatFlags } from '../../output/format-option.ts';
+import { printTable } from '../../terminal/table.ts';
 import { usageHeads, usageRow } from './usage-table.ts';
 
 export interface HistoryFlags extends FormatFlags {

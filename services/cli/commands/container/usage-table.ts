@@ -2,7 +2,7 @@
 
 import { humanSize } from '#lib/text/human';
 import { humanMemory } from '#lib/text/memory';
-import type { UsageJson } from '#services/api-types/tasks';
+import type { UsageJson } from '#services/shared/api-types/tasks';
 
 export const usageHeads = ['CPU %', 'MEM USAGE / LIMIT', 'MEM %', 'NET I/O', 'BLOCK I/O', 'PIDS'];
 

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { pack } from 'tar-stream';
-import { contextPaths } from '#services/client/contexts';
-import { connectionError } from '#services/client/dial';
-import { defaultHost, endpointOf } from '#services/client/endpoint';
-import { writeContext } from '#services/client/save-context';
+import { contextPaths } from '#services/shared/client/contexts';
+import { connectionError } from '#services/shared/client/dial';
+import { defaultHost, endpointOf } from '#services/shared/client/endpoint';
+import { writeContext } from '#services/shared/client/save-context';
 import { shoal } from '../../testing/shoal.ts';
 
 let env = { DOCKER_CONFIG: '' };

@@ -13,16 +13,16 @@ import {
   missingContext,
   readContextMeta,
   readJson,
-} from '#services/client/contexts';
-import { dialerOf } from '#services/client/dial';
-import { changeDockerConfig, readDockerConfig } from '#services/client/docker-config';
-import { contextNameOf, defaultHost, hostOf } from '#services/client/endpoint';
+} from '#services/shared/client/contexts';
+import { dialerOf } from '#services/shared/client/dial';
+import { changeDockerConfig, readDockerConfig } from '#services/shared/client/docker-config';
+import { contextNameOf, defaultHost, hostOf } from '#services/shared/client/endpoint';
 import {
   isContextName,
   removeContext,
   type StoredContext,
   writeContext,
-} from '#services/client/save-context';
+} from '#services/shared/client/save-context';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';

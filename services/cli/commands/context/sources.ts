@@ -6,8 +6,8 @@ import { tarHeaderBytes } from '#lib/files/decompress';
 import { readTar } from '#lib/files/read-tar';
 import { decodeLoosely } from '#lib/text/text-file';
 import { parsePairs } from '#lib/text/units';
-import { type ContextMeta, readPem } from '#services/client/contexts';
-import type { StoredContext } from '#services/client/save-context';
+import { type ContextMeta, readPem } from '#services/shared/client/contexts';
+import type { StoredContext } from '#services/shared/client/save-context';
 
 /** A context has a few kilobytes. */
 const fileBytesMax = 1024 * 1024;

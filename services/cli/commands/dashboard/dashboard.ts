@@ -1,10 +1,10 @@
 /** `shoal dashboard`: serves the dashboard on loopback and opens it in the browser. */
 import type { Command } from 'commander';
 import { systemRandom } from '#lib/random';
-import { hasStatus } from '#services/client/api';
-import type { Client } from '#services/client/client';
 import { pagePath } from '#services/dashboard/protocol';
 import { DashboardProxy } from '#services/dashboard/proxy/proxy';
+import { hasStatus } from '#services/shared/client/api';
+import type { Client } from '#services/shared/client/client';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { browserOf, openInBrowser } from './browser.ts';

@@ -1,6 +1,6 @@
 /** `shoal events --archive`: past events from NATS, which keeps them longer than the managers. */
-import type { EventJson } from '#services/api-types/cluster';
-import { type CallOptions, linesOf } from '#services/client/api';
+import type { EventJson } from '#services/shared/api-types/cluster';
+import { type CallOptions, linesOf } from '#services/shared/client/api';
 import type { Context } from '../../context.ts';
 
 /** Compares with the event itself, because the swarm may no longer know the node. */

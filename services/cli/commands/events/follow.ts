@@ -1,7 +1,7 @@
 /** Reads `/events`, and continues after the last cursor when the connection is lost. */
 
 import type { IncomingMessage } from 'node:http';
-import { linesOf } from '#services/client/api';
+import { linesOf } from '#services/shared/client/api';
 import type { Context } from '../../context.ts';
 import { reopenStream } from '../../reopen.ts';
 

@@ -1,6 +1,6 @@
 /** `shoal image save`, `load` and `import`. */
 import { createReadStream } from 'node:fs';
-import { saveFile } from '#services/client/save-file';
+import { saveFile } from '#services/shared/client/save-file';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { showMessages } from './messages.ts';

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { humanSize, shortId } from '#lib/text/human';
-import type { DiskUsageJson } from '#services/api-types/node';
+import type { DiskUsageJson } from '#services/shared/api-types/node';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';

@@ -2,8 +2,8 @@
 
 import type { Command } from 'commander';
 import { ellipsis, humanSize, secondsAgo, shortId } from '#lib/text/human';
-import type { ImageJson, ImageStepJson, RemovedJson } from '#services/api-types/node';
-import { filtersParameter } from '#services/client/api';
+import type { ImageJson, ImageStepJson, RemovedJson } from '#services/shared/api-types/node';
+import { filtersParameter } from '#services/shared/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type FilterFlags, type ListOptions, printList } from '../../output/list.ts';

@@ -1,8 +1,8 @@
 /** Prints what the daemon reports while it moves an image. */
 
 import type { IncomingMessage } from 'node:http';
-import type { ProgressJson } from '#services/api-types/node';
-import { linesOf } from '#services/client/api';
+import type { ProgressJson } from '#services/shared/api-types/node';
+import { linesOf } from '#services/shared/client/api';
 import type { Context } from '../../context.ts';
 
 /** Prints the messages of a progress stream. Throws the first error in it. */

@@ -3,11 +3,11 @@
 import { counted, humanSize } from '#lib/text/human';
 import { warningText } from '#lib/text/warning';
 import type { Finding } from '#model/base/finding';
-import type { RemovedJson } from '#services/api-types/node';
-import { filtersParameter, unlessRefused } from '#services/client/api';
-import { confirms } from '#services/terminal/ask';
-import { requireConsent } from '#services/terminal/consent';
+import type { RemovedJson } from '#services/shared/api-types/node';
+import { filtersParameter, unlessRefused } from '#services/shared/client/api';
 import type { Context } from '../../context.ts';
+import { confirms } from '../../terminal/ask.ts';
+import { requireConsent } from '../../terminal/consent.ts';
 
 export interface PruneFlags {
   readonly all?: boolean;

@@ -1,9 +1,9 @@
 /** `shoal image pull`, `push` and `search`. They use the user's registry logins. */
 
 import { ellipsis } from '#lib/text/human';
-import type { FoundImageJson } from '#services/api-types/node';
-import { filtersParameter } from '#services/client/api';
-import { optionalLogin } from '#services/client/registry-auth';
+import type { FoundImageJson } from '#services/shared/api-types/node';
+import { filtersParameter } from '#services/shared/client/api';
+import { optionalLogin } from '#services/shared/client/registry-auth';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type FilterFlags, printList } from '../../output/list.ts';

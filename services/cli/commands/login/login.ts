@@ -5,11 +5,11 @@ import type { Command } from 'commander';
 import { dockerHub } from '#lib/credential-helper';
 import { decodeText } from '#lib/text/text-file';
 import { warningText } from '#lib/text/warning';
-import { configFile } from '#services/client/docker-config';
-import { type Login, Logins, loginsVariable, serverOf } from '#services/client/logins';
-import { isTyped, readAnswer, readSecret } from '#services/terminal/ask';
+import { configFile } from '#services/shared/client/docker-config';
+import { type Login, Logins, loginsVariable, serverOf } from '#services/shared/client/logins';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { isTyped, readAnswer, readSecret } from '../../terminal/ask.ts';
 
 interface LoginFlags {
   readonly username?: string;

@@ -1,7 +1,7 @@
 /**
  * `shoal network connect` and `disconnect`: attaches containers of this node to further networks.
  */
-import { path } from '#services/client/api';
+import { path } from '#services/shared/client/api';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 

@@ -2,7 +2,7 @@
 
 import { parseSubnet } from '#lib/ip/ip-address';
 import { parsePairs } from '#lib/text/units';
-import type { PoolJson } from '#services/api-types/specs';
+import type { PoolJson } from '#services/shared/api-types/specs';
 
 /** Values as typed by the user. */
 export interface CreateFlags {

@@ -3,13 +3,13 @@
 import { type Command, Option } from 'commander';
 import { labelsText, shortId } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
-import type { VerifyJson } from '#services/api-types/cluster';
-import type { NetworkJson } from '#services/api-types/node';
-import { filtersParameter, hasStatus, path } from '#services/client/api';
-import { confirms } from '#services/terminal/ask';
+import type { VerifyJson } from '#services/shared/api-types/cluster';
+import type { NetworkJson } from '#services/shared/api-types/node';
+import { filtersParameter, hasStatus, path } from '#services/shared/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type FilterFlags, printList } from '../../output/list.ts';
+import { confirms } from '../../terminal/ask.ts';
 import { forEachName } from '../each.ts';
 import type { PruneFlags } from '../image/prune.ts';
 import { type InspectFlags, inspectNames } from '../inspect.ts';

@@ -3,12 +3,12 @@
  * ids: with a name, `--network-rm` would find nothing and `--network-add` would add a duplicate.
  */
 
-import type { NetworkJson } from '#services/api-types/node';
-import { path } from '#services/client/api';
-import type { Client } from '#services/client/client';
-import { networkIdOrName } from '#services/deploy/service/reference-ids';
-import { splitFields } from '../../../parse/fields.ts';
-import { parseNetwork } from '../../../parse/network.ts';
+import type { NetworkJson } from '#services/shared/api-types/node';
+import { path } from '#services/shared/client/api';
+import type { Client } from '#services/shared/client/client';
+import { splitFields } from '#services/shared/parse/fields';
+import { parseNetwork } from '#services/shared/parse/network';
+import { networkIdOrName } from '#services/workflows/deploy/service/reference-ids';
 
 async function networkId(client: Client, name: string): Promise<string> {
   const network = await client.get<NetworkJson>(path`/networks/${name}`, { scope: 'swarm' });

@@ -2,9 +2,13 @@
 
 import { ago } from '#lib/text/human';
 import { parseDifferences } from '#model/network/verification';
-import type { NetworkReportJson, NodeReportJson, VerifyJson } from '#services/api-types/cluster';
-import { printTable } from '#services/terminal/table';
+import type {
+  NetworkReportJson,
+  NodeReportJson,
+  VerifyJson,
+} from '#services/shared/api-types/cluster';
 import type { Context } from '../../context.ts';
+import { printTable } from '../../terminal/table.ts';
 
 function stateOf(node: NodeReportJson): string {
   if (!node.Current) return 'no answer';

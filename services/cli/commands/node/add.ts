@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { Exit } from '#lib/process/exit';
 import { sh } from '#lib/process/script';
-import type { SwarmJson } from '#services/api-types/cluster';
+import type { SwarmJson } from '#services/shared/api-types/cluster';
 import {
   readManagers,
   runThroughSsh,

@@ -5,7 +5,7 @@ import type {
   DrainedVolumeJson,
   LeavingTaskJson,
   OperationJson,
-} from '#services/api-types/volume-operations';
+} from '#services/shared/api-types/volume-operations';
 import { on, operation, replica } from '../../testing/operations.ts';
 import { type Answer, type Outcome, shoal } from '../../testing/shoal.ts';
 

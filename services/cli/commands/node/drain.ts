@@ -1,10 +1,10 @@
 /** `shoal node drain`. */
 
 import { Option } from 'commander';
-import { withQuestions } from '#services/terminal/consent';
 import { type DrainFlags, drainNode } from '#services/workflows/drain/drain';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { withQuestions } from '../../terminal/consent.ts';
 import { resolveNode } from './find.ts';
 
 export function addDrain(node: ShoalCommand, context: Context): void {

@@ -1,8 +1,8 @@
 /** Finds the node that a user names. */
-import type { NodeJson } from '#services/api-types/cluster';
-import type { InfoJson } from '#services/api-types/node';
-import { path } from '#services/client/api';
-import type { Client } from '#services/client/client';
+import type { NodeJson } from '#services/shared/api-types/cluster';
+import type { InfoJson } from '#services/shared/api-types/node';
+import { path } from '#services/shared/client/api';
+import type { Client } from '#services/shared/client/client';
 import type { Context } from '../../context.ts';
 
 /** Replaces `self` by the id of this node, because the API does not know the name. */

@@ -6,18 +6,22 @@ import { compareNatural } from '#lib/text/natural';
 import { parsePairs } from '#lib/text/units';
 import { warningText } from '#lib/text/warning';
 import type { Finding } from '#model/base/finding';
-import type { NodeJson, TaskJson } from '#services/api-types/cluster';
-import type { InfoJson } from '#services/api-types/node';
-import { path } from '#services/client/api';
-import type { ConsentFlags } from '#services/deploy/gate';
-import { markedVersion, newestVersion, versionOf } from '#services/service-spec/engine-version';
-import { requireConsent } from '#services/terminal/consent';
+import type { NodeJson, TaskJson } from '#services/shared/api-types/cluster';
+import type { InfoJson } from '#services/shared/api-types/node';
+import { path } from '#services/shared/client/api';
+import {
+  markedVersion,
+  newestVersion,
+  versionOf,
+} from '#services/shared/service-spec/engine-version';
+import type { ConsentFlags } from '#services/workflows/deploy/gate';
 import { leftFiles } from '#services/workflows/drain/left-files';
 import { saveSpec } from '#services/workflows/drain/save-spec';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type FilterFlags, printList } from '../../output/list.ts';
 import { renderNode } from '../../output/pretty-node.ts';
+import { requireConsent } from '../../terminal/consent.ts';
 import { changeEach, forEachName } from '../each.ts';
 import { addInspect } from '../inspect.ts';
 import { availabilityOption } from '../swarm.ts';

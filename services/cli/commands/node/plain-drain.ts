@@ -3,11 +3,11 @@
 import { messageOf } from '#lib/errors';
 import { warningText } from '#lib/text/warning';
 import { settings } from '#model/settings/table';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import type { NodeVolumeJson } from '#services/api-types/node';
-import { path } from '#services/client/api';
-import type { Client } from '#services/client/client';
-import { isJob } from '#services/deploy/wait/convergence';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import type { NodeVolumeJson } from '#services/shared/api-types/node';
+import { path } from '#services/shared/client/api';
+import type { Client } from '#services/shared/client/client';
+import { isJob } from '#services/workflows/deploy/wait/convergence';
 import type { Context } from '../../context.ts';
 
 /** The volumes among `bound` that the task mounts. A template in a source stands for any text. */

@@ -4,7 +4,7 @@ import { unlessInvalid } from '#lib/errors';
 import { compareNatural } from '#lib/text/natural';
 import { parseConstraint } from '#model/base/constraint';
 import type { Finding } from '#model/base/finding';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
 import type { Context } from '../../context.ts';
 
 function excludes(text: string, role: string): boolean {

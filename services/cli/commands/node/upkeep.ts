@@ -6,12 +6,9 @@ import { messageOf } from '#lib/errors';
 import { readTextFile } from '#lib/files/read-text';
 import { parseDurationMs } from '#lib/text/duration';
 import { unlockKeyIn } from '#model/cluster/unlock-key';
-import type { NodeJson, SwarmJson } from '#services/api-types/cluster';
-import { Display } from '#services/deploy/wait/display';
-import { readSecret } from '#services/terminal/ask';
-import { requireConsent, withQuestions } from '#services/terminal/consent';
-import { printTable } from '#services/terminal/table';
+import type { NodeJson, SwarmJson } from '#services/shared/api-types/cluster';
 import { packageKind } from '#services/workflows/context/through-ssh';
+import { Display } from '#services/workflows/deploy/wait/display';
 import {
   bootIdFile,
   type LoginFlags,
@@ -24,6 +21,9 @@ import type { Plan, Upkeep } from '#services/workflows/upkeep/types';
 import { upgradeNodes } from '#services/workflows/upkeep/upgrade';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { readSecret } from '../../terminal/ask.ts';
+import { requireConsent, withQuestions } from '../../terminal/consent.ts';
+import { printTable } from '../../terminal/table.ts';
 import { unlockKeyOption } from '../takeover/flags.ts';
 import { findNode } from './find.ts';
 

@@ -2,11 +2,11 @@
 import { open } from 'node:fs/promises';
 import { unlessMissing } from '#lib/errors';
 import { imageReferenceText, parseImageReference } from '#model/base/image-reference';
-import type { PluginJson, PrivilegeJson } from '#services/api-types/plugins';
-import { path } from '#services/client/api';
-import { optionalLogin } from '#services/client/registry-auth';
-import { confirms } from '#services/terminal/ask';
+import type { PluginJson, PrivilegeJson } from '#services/shared/api-types/plugins';
+import { path } from '#services/shared/client/api';
+import { optionalLogin } from '#services/shared/client/registry-auth';
 import type { Context } from '../../context.ts';
+import { confirms } from '../../terminal/ask.ts';
 import { packLocal } from '../container/copy-local.ts';
 import { showMessages } from '../image/messages.ts';
 

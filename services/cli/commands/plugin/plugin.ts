@@ -3,8 +3,8 @@
 import type { Command } from 'commander';
 import { ellipsis } from '#lib/text/human';
 import { warningText } from '#lib/text/warning';
-import type { PluginJson } from '#services/api-types/plugins';
-import { linesOf, path } from '#services/client/api';
+import type { PluginJson } from '#services/shared/api-types/plugins';
+import { linesOf, path } from '#services/shared/client/api';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type FilterFlags, printList } from '../../output/list.ts';

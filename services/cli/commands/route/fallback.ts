@@ -1,9 +1,9 @@
 /** `shoal route fallback`. */
-import type { ConsentFlags } from '#services/deploy/gate';
-import { withQuestions } from '#services/terminal/consent';
+import type { ConsentFlags } from '#services/workflows/deploy/gate';
 import { makeFallback } from '#services/workflows/traefik/fallback/fallback';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { withQuestions } from '../../terminal/consent.ts';
 
 export function addFallbackCommand(route: ShoalCommand, context: Context): void {
   route

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { RequestJson } from '#services/api-types/edge';
+import type { RequestJson } from '#services/shared/api-types/edge';
 import { type Answer, type Outcome, shoal } from '../../testing/shoal.ts';
 
 const TaskID = 'xo6zhqfyfg4sxo6zhqfyfg4sx';

@@ -1,6 +1,6 @@
 /** `shoal route move`: gives a route to another service without a failed request. */
-import type { RouteMoveJson } from '#services/api-types/edge';
-import { awaitProtections } from '#services/deploy/routes/protections';
+import type { RouteMoveJson } from '#services/shared/api-types/edge';
+import { awaitProtections } from '#services/workflows/deploy/routes/protections';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 

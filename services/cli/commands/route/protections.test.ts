@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { lagText } from '#model/edge/lag-text';
 import { EdgeNodeStatus, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
-import { Harness } from '#services/api/testing/harness';
+import { Harness } from '#services/daemon/api/testing/harness';
 import { type Answer, type Outcome, type RunOptions, shoal } from '../../testing/shoal.ts';
 
 const Spec = {

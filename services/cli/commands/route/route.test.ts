@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { rootCertificates } from 'node:tls';
 import { derOf, dersOf } from '#lib/tls/pem';
-import type { ServiceJson } from '#services/api-types/cluster';
-import type { RouteJson } from '#services/api-types/edge';
-import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
+import type { RouteJson } from '#services/shared/api-types/edge';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
 import { prettyRoutes } from '../../output/pretty-release.ts';
 import { type Answers, type Outcome, shoal } from '../../testing/shoal.ts';
 

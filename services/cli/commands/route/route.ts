@@ -4,8 +4,8 @@ import type { Command } from 'commander';
 import { ellipsis } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import { visible } from '#lib/text/visible';
-import type { RouteAuthorityJson, RouteJson, RoutesJson } from '#services/api-types/edge';
-import { filtersParameter } from '#services/client/api';
+import type { RouteAuthorityJson, RouteJson, RoutesJson } from '#services/shared/api-types/edge';
+import { filtersParameter } from '#services/shared/client/api';
 import {
   issuerText,
   nodeProblems,
@@ -13,7 +13,7 @@ import {
   rateText,
   routeName,
   totalTraffic,
-} from '#services/service-spec/route-text';
+} from '#services/shared/service-spec/route-text';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { formatOption } from '../../output/format-option.ts';

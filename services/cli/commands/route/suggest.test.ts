@@ -3,9 +3,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { ServiceSpecJson } from '#services/api-types/specs';
-import { loadProject } from '#services/compose/testing/compose-project';
-import { splitCommand } from '#services/parse/command-line';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
+import { loadProject } from '#services/shared/compose/testing/compose-project';
+import { splitCommand } from '#services/shared/parse/command-line';
 import { app, proxy } from '#services/workflows/traefik/suggest/testing/specs';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { serverCertificate } from '#lib/tls/testing/server-certificate';
-import { Harness, type Loose } from '#services/api/testing/harness';
+import { Harness, type Loose } from '#services/daemon/api/testing/harness';
 import { type Outcome, type RunOptions, shoal } from '../../testing/shoal.ts';
 
 const kinds = ['secret', 'config'] as const;

@@ -10,24 +10,24 @@ import { missingIssuerText } from '#model/edge/secret-certificate';
 import { versionNumber } from '#model/secrets/data-version';
 import { readStored } from '#model/settings/read';
 import { settings } from '#model/settings/table';
-import type { DataJson, ServiceJson } from '#services/api-types/cluster';
-import type { StatusJson } from '#services/api-types/status';
-import { hasStatus, path, unlessDenied } from '#services/client/api';
-import type { Client } from '#services/client/client';
-import { awaitProtections, requireEnforced } from '#services/deploy/routes/protections';
-import { dependenciesFirst } from '#services/deploy/service/order';
+import type { DataJson, ServiceJson } from '#services/shared/api-types/cluster';
+import type { StatusJson } from '#services/shared/api-types/status';
+import { hasStatus, path, unlessDenied } from '#services/shared/client/api';
+import type { Client } from '#services/shared/client/client';
+import type { ReferenceKind } from '#services/shared/parse/reference';
+import { editedLabel, stackLabel } from '#services/shared/service-spec/stack-labels';
+import { awaitProtections, requireEnforced } from '#services/workflows/deploy/routes/protections';
+import { dependenciesFirst } from '#services/workflows/deploy/service/order';
 import {
   type DataReference,
   dataReferences,
   withDataIds,
-} from '#services/deploy/service/references';
-import { sendService, showWarnings, type Warnings } from '#services/deploy/service/send';
-import { isJob } from '#services/deploy/wait/convergence';
-import { repeatable } from '#services/deploy/wait/lost-daemon';
-import { targetOf } from '#services/deploy/wait/target';
-import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
-import { editedLabel, stackLabel } from '#services/service-spec/stack-labels';
-import type { ReferenceKind } from '../../../parse/reference.ts';
+} from '#services/workflows/deploy/service/references';
+import { sendService, showWarnings, type Warnings } from '#services/workflows/deploy/service/send';
+import { isJob } from '#services/workflows/deploy/wait/convergence';
+import { repeatable } from '#services/workflows/deploy/wait/lost-daemon';
+import { targetOf } from '#services/workflows/deploy/wait/target';
+import { type WaitFlags, waitFor } from '#services/workflows/deploy/wait/wait';
 import type { Context } from '../../context.ts';
 import { readData } from './read-data.ts';
 

@@ -5,29 +5,29 @@ import { Exit } from '#lib/process/exit';
 import { parseInteger } from '#lib/text/units';
 import { zeroTimeText } from '#model/base/time';
 import { neededBy } from '#model/host-access/policy';
-import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
-import type { ServiceSpecJson } from '#services/api-types/specs';
-import { path } from '#services/client/api';
-import type { Client } from '#services/client/client';
-import { registryHeaders } from '#services/client/registry-auth';
-import type { ConsentFlags } from '#services/deploy/gate';
-import { noteAddresses, routesText } from '#services/deploy/routes/addresses';
+import type { ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
+import { path } from '#services/shared/client/api';
+import type { Client } from '#services/shared/client/client';
+import { registryHeaders } from '#services/shared/client/registry-auth';
+import { isSameService } from '#services/shared/service-spec/compare';
+import type { ConsentFlags } from '#services/workflows/deploy/gate';
+import { noteAddresses, routesText } from '#services/workflows/deploy/routes/addresses';
 import {
   awaitProtections,
   hasProtections,
   protectionsDiffer,
   requireEnforced,
-} from '#services/deploy/routes/protections';
-import { warnOfNewerData } from '#services/deploy/service/newer-data';
-import { needsNoImageYet, pinImage } from '#services/deploy/service/pin-image';
-import { requirePolicy } from '#services/deploy/service/policy';
-import { withReferenceIds } from '#services/deploy/service/reference-ids';
-import { renewLogin } from '#services/deploy/service/renew-login';
-import { createService, sendService, showWarnings } from '#services/deploy/service/send';
-import { checkJob, isJob, rolloutOf } from '#services/deploy/wait/convergence';
-import { targetOf } from '#services/deploy/wait/target';
-import { type Target, type WaitFlags, waitFor } from '#services/deploy/wait/wait';
-import { isSameService } from '#services/service-spec/compare';
+} from '#services/workflows/deploy/routes/protections';
+import { warnOfNewerData } from '#services/workflows/deploy/service/newer-data';
+import { needsNoImageYet, pinImage } from '#services/workflows/deploy/service/pin-image';
+import { requirePolicy } from '#services/workflows/deploy/service/policy';
+import { withReferenceIds } from '#services/workflows/deploy/service/reference-ids';
+import { renewLogin } from '#services/workflows/deploy/service/renew-login';
+import { createService, sendService, showWarnings } from '#services/workflows/deploy/service/send';
+import { checkJob, isJob, rolloutOf } from '#services/workflows/deploy/wait/convergence';
+import { targetOf } from '#services/workflows/deploy/wait/target';
+import { type Target, type WaitFlags, waitFor } from '#services/workflows/deploy/wait/wait';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { readEnvironment } from '../../environment.ts';

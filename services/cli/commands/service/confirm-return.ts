@@ -1,13 +1,13 @@
 /** The return to an earlier spec can bring back protections, which the nodes must confirm. */
-import type { ServiceJson } from '#services/api-types/cluster';
-import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
 import {
   awaitProtections,
   hasProtections,
   protectionsDiffer,
   requireEnforced,
-} from '#services/deploy/routes/protections';
-import type { WaitFlags } from '#services/deploy/wait/wait';
+} from '#services/workflows/deploy/routes/protections';
+import type { WaitFlags } from '#services/workflows/deploy/wait/wait';
 import type { Context } from '../../context.ts';
 
 /**

@@ -1,11 +1,11 @@
 /** Asks before the change of one service does harm. */
-import type { ServiceJson } from '#services/api-types/cluster';
-import type { ServiceSpecJson } from '#services/api-types/specs';
-import type { ConsentFlags } from '#services/deploy/gate';
-import { storeConsent } from '#services/deploy/plan/anonymous-volumes';
-import { planService } from '#services/deploy/plan/single-service';
-import { requireConsent } from '#services/terminal/consent';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
+import type { ConsentFlags } from '#services/workflows/deploy/gate';
+import { storeConsent } from '#services/workflows/deploy/plan/anonymous-volumes';
+import { planService } from '#services/workflows/deploy/plan/single-service';
 import type { Context } from '../../context.ts';
+import { requireConsent } from '../../terminal/consent.ts';
 
 /**
  * `before` is undefined for a new service. `headers` may hold a login for the image's registry.

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
 import { runningImages } from './digests.ts';
 
 test('digests: pinned, reported, unknown, ended and scheduled → one row for each image that runs', () => {

@@ -2,7 +2,7 @@
 
 import { unlessInvalid } from '#lib/errors';
 import { imageReferenceText, parseImageReference } from '#model/base/image-reference';
-import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';

@@ -1,8 +1,8 @@
 /** An unset variable in a script gives a flag an empty value, which must not leave a route open. */
 import { warningText } from '#lib/text/warning';
 import { type Setting, settings } from '#model/settings/table';
-import type { ServiceSpecJson } from '#services/api-types/specs';
-import { routesText } from '#services/deploy/routes/addresses';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
+import { routesText } from '#services/workflows/deploy/routes/addresses';
 import type { Context } from '../../context.ts';
 import { flaggedLabels } from '../setting-flags.ts';
 import type { ServiceFlags } from './flags.ts';

@@ -1,9 +1,9 @@
 /** `service explain`: why tasks are not running, and what would help. */
 
 import { visible } from '#lib/text/visible';
-import type { ExplanationJson } from '#services/api-types/history';
-import { path } from '#services/client/api';
-import { problemLines } from '#services/deploy/wait/explanation';
+import type { ExplanationJson } from '#services/shared/api-types/history';
+import { path } from '#services/shared/client/api';
+import { problemLines } from '#services/workflows/deploy/wait/explanation';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { printObject } from '../../output/inspect.ts';

@@ -1,6 +1,6 @@
 /** Reads the flags of `service create` and `service update` from the parsed command line. */
 import type { Command } from 'commander';
-import type { WaitFlags } from '#services/deploy/wait/wait';
+import type { WaitFlags } from '#services/workflows/deploy/wait/wait';
 import { camel } from '../setting-flags.ts';
 import { type ListName, listFlagName, listNames } from './options.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ExplanationJson, RevisionJson } from '#services/api-types/history';
+import type { ExplanationJson, RevisionJson } from '#services/shared/api-types/history';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 
 const Changes = [{ Field: 'Labels.a', Kind: 'added', New: 'x\u001b[2J\ny' }] as const;

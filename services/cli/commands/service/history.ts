@@ -1,15 +1,15 @@
 /** `service history`: who changed what in a service, and when. */
 
 import { ago, ellipsis } from '#lib/text/human';
-import type { RevisionJson } from '#services/api-types/history';
-import { path } from '#services/client/api';
-import { changeText } from '#services/service-spec/changes';
-import { abortCause, releaseLines } from '#services/service-spec/release-text';
-import { printTable } from '#services/terminal/table';
+import type { RevisionJson } from '#services/shared/api-types/history';
+import { path } from '#services/shared/client/api';
+import { changeText } from '#services/shared/service-spec/changes';
+import { abortCause, releaseLines } from '#services/shared/service-spec/release-text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { printInspected } from '../../output/inspect.ts';
 import { type Column, headOf, type ListOptions, printList } from '../../output/list.ts';
+import { printTable } from '../../terminal/table.ts';
 
 interface HistoryFlags extends ListOptions {
   readonly trunc: boolean;

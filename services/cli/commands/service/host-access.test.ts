@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { ServiceSpecJson } from '#services/api-types/specs';
-import { shmMount } from '../../../parse/mount.ts';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
+import { shmMount } from '#services/shared/parse/mount';
 import { type Answers, type Outcome, shoal } from '../../testing/shoal.ts';
 
 const Labels = {

@@ -3,8 +3,8 @@
 import { parseBytes } from '#lib/text/units';
 import { readStored } from '#model/settings/read';
 import { settings, settingsOn } from '#model/settings/table';
-import type { ContainerSpecJson } from '#services/api-types/specs';
-import { shmMount, shmPath } from '../../../parse/mount.ts';
+import type { ContainerSpecJson } from '#services/shared/api-types/specs';
+import { shmMount, shmPath } from '#services/shared/parse/mount';
 import { changedLabels, flaggedLabels } from '../setting-flags.ts';
 import type { ServiceFlags } from './flags.ts';
 

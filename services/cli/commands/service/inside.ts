@@ -1,10 +1,10 @@
 /** `shoal service exec`, `top` and `stats`: work inside the tasks of a service, on any node. */
-import type { ChosenJson, ExecJson, StatsJson, TopJson } from '#services/api-types/tasks';
-import { linesOf, path } from '#services/client/api';
-import { printTable } from '#services/terminal/table';
+import type { ChosenJson, ExecJson, StatsJson, TopJson } from '#services/shared/api-types/tasks';
+import { linesOf, path } from '#services/shared/client/api';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type FormatFlags, formatOption } from '../../output/format-option.ts';
+import { printTable } from '../../terminal/table.ts';
 import { addCopyFlags, type CopyFlags, copy } from '../container/copy.ts';
 import { addExecFlags, type ExecFlags, runCommand } from '../container/exec.ts';
 import { type HistoryFlags, printUsageHistory } from '../container/usage-history.ts';

@@ -16,12 +16,12 @@ import type {
   PortJson,
   ReferenceFileJson,
   ServiceSpecJson,
-} from '#services/api-types/specs';
-import { parseMount } from '../../../parse/mount.ts';
-import { parseNetwork } from '../../../parse/network.ts';
-import { parsePublish } from '../../../parse/port.ts';
-import { parseReferences } from '../../../parse/reference.ts';
-import { parseUlimit } from '../../../parse/ulimit.ts';
+} from '#services/shared/api-types/specs';
+import { parseMount } from '#services/shared/parse/mount';
+import { parseNetwork } from '#services/shared/parse/network';
+import { parsePublish } from '#services/shared/parse/port';
+import { parseReferences } from '#services/shared/parse/reference';
+import { parseUlimit } from '#services/shared/parse/ulimit';
 import { changedLabels } from '../setting-flags.ts';
 import type { ServiceFlags } from './flags.ts';
 import type { ListName } from './options.ts';

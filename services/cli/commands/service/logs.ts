@@ -2,9 +2,9 @@
 
 import { shortId } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { hasStatus, path } from '#services/client/api';
-import type { Client } from '#services/client/client';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import { hasStatus, path } from '#services/shared/client/api';
+import type { Client } from '#services/shared/client/client';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { addLogFlags, type LogFlags, logQuery, printLogs } from '../logs.ts';

@@ -1,7 +1,7 @@
 /** The mode of a service: `--mode`, `--replicas`, `--max-concurrent` and `service scale`. */
 
 import { parseInteger } from '#lib/text/units';
-import type { ModeJson } from '#services/api-types/specs';
+import type { ModeJson } from '#services/shared/api-types/specs';
 import type { ServiceFlags } from './flags.ts';
 
 const replicasNeedMode = 'replicas can only be used with replicated or replicated-job mode';

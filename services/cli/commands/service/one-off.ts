@@ -3,11 +3,11 @@
 import { Option } from 'commander';
 import { messageOf } from '#lib/errors';
 import { Exit } from '#lib/process/exit';
-import type { OneOffEventJson } from '#services/api-types/tasks';
-import { linesOf, path } from '#services/client/api';
-import { registryHeaders } from '#services/client/registry-auth';
-import { delay } from '#services/client/wait';
-import { withTag } from '#services/service-spec/pinned-image';
+import type { OneOffEventJson } from '#services/shared/api-types/tasks';
+import { linesOf, path } from '#services/shared/client/api';
+import { registryHeaders } from '#services/shared/client/registry-auth';
+import { delay } from '#services/shared/client/wait';
+import { withTag } from '#services/shared/service-spec/pinned-image';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type ProcessFlags, readEnvironment } from '../../environment.ts';

@@ -4,10 +4,10 @@ import { type AddressInfo, createServer, isIP, type Server, type Socket } from '
 import { hasCode, messageOf } from '#lib/errors';
 import { withInterrupt } from '#lib/process/exit';
 import { portMax } from '#model/base/limits';
-import type { ChosenJson } from '#services/api-types/tasks';
-import { path } from '#services/client/api';
-import type { Talk } from '#services/client/client';
-import { readFrames } from '#services/client/frames';
+import type { ChosenJson } from '#services/shared/api-types/tasks';
+import { path } from '#services/shared/client/api';
+import type { Talk } from '#services/shared/client/client';
+import { readFrames } from '#services/shared/client/frames';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { taskHelp } from './inside.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { ownLevel } from '#model/levels/table';
 import { NodeDescription } from '#proto/gen/swarm';
-import { Harness } from '#services/api/testing/harness';
+import { Harness } from '#services/daemon/api/testing/harness';
 import { shoal } from '../../testing/shoal.ts';
 
 let api: Harness;

@@ -3,15 +3,15 @@
 import { Option } from 'commander';
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
 import { parseInteger } from '#lib/text/units';
-import type { NodeJson, ServiceJson } from '#services/api-types/cluster';
-import type { RebalancePlanJson, TaskMoveJson } from '#services/api-types/scaling';
-import { path } from '#services/client/api';
-import type { Client } from '#services/client/client';
-import { untilClear } from '#services/client/wait';
-import { Display } from '#services/deploy/wait/display';
-import { printTable } from '#services/terminal/table';
+import type { NodeJson, ServiceJson } from '#services/shared/api-types/cluster';
+import type { RebalancePlanJson, TaskMoveJson } from '#services/shared/api-types/scaling';
+import { path } from '#services/shared/client/api';
+import type { Client } from '#services/shared/client/client';
+import { untilClear } from '#services/shared/client/wait';
+import { Display } from '#services/workflows/deploy/wait/display';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { printTable } from '../../terminal/table.ts';
 import { changeEach, forEachName } from '../each.ts';
 
 interface RebalanceFlags {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { ContainerSpecJson } from '#services/api-types/specs';
+import type { ContainerSpecJson } from '#services/shared/api-types/specs';
 import { shoal } from '../../testing/shoal.ts';
 
 const file = { UID: '0', GID: '0', Mode: 0o444 };

@@ -9,7 +9,7 @@ import { decodeCredentials } from '#machine/images/registry-client/credentials';
 import { loginOf } from '#model/images/login';
 import { ImageLocation, NodeImage } from '#proto/gen/shoal';
 import type { Service } from '#proto/gen/swarm';
-import { Harness } from '#services/api/testing/harness';
+import { Harness } from '#services/daemon/api/testing/harness';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 
 const digestOf = (letter: string): string => `sha256:${letter.repeat(64)}`;

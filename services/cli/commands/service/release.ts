@@ -1,12 +1,12 @@
 /** `service promote` and `service abort`: end a step of a release, or the release. */
 
 import type { Command } from 'commander';
-import type { ServiceJson } from '#services/api-types/cluster';
-import { path } from '#services/client/api';
-import type { ConsentFlags } from '#services/deploy/gate';
-import { showWarnings } from '#services/deploy/service/send';
-import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
-import { isUnderWay } from '#services/service-spec/release-text';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
+import { path } from '#services/shared/client/api';
+import { isUnderWay } from '#services/shared/service-spec/release-text';
+import type { ConsentFlags } from '#services/workflows/deploy/gate';
+import { showWarnings } from '#services/workflows/deploy/service/send';
+import { type WaitFlags, waitFor } from '#services/workflows/deploy/wait/wait';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';

@@ -1,16 +1,16 @@
 /** `service rollback`: to the last spec that has worked, or to any revision that is kept. */
 
 import { visible } from '#lib/text/visible';
-import type { ServiceJson } from '#services/api-types/cluster';
-import type { RollbackJson } from '#services/api-types/history';
-import type { ServiceSpecJson } from '#services/api-types/specs';
-import { path, unlessRefused } from '#services/client/api';
-import type { ConsentFlags } from '#services/deploy/gate';
-import { withoutImage } from '#services/deploy/history/reach';
-import { warnOfNewerData } from '#services/deploy/service/newer-data';
-import { showWarnings } from '#services/deploy/service/send';
-import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
-import { changeText } from '#services/service-spec/changes';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
+import type { RollbackJson } from '#services/shared/api-types/history';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
+import { path, unlessRefused } from '#services/shared/client/api';
+import { changeText } from '#services/shared/service-spec/changes';
+import type { ConsentFlags } from '#services/workflows/deploy/gate';
+import { withoutImage } from '#services/workflows/deploy/history/reach';
+import { warnOfNewerData } from '#services/workflows/deploy/service/newer-data';
+import { showWarnings } from '#services/workflows/deploy/service/send';
+import { type WaitFlags, waitFor } from '#services/workflows/deploy/wait/wait';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { AutoscaleStatus, type Service } from '#proto/gen/swarm';
-import { Harness, type Loose } from '#services/api/testing/harness';
+import { Harness, type Loose } from '#services/daemon/api/testing/harness';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 
 let api: Harness;

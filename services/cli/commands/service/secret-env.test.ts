@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { ownLevel } from '#model/levels/table';
 import { NodeDescription } from '#proto/gen/swarm';
-import { Harness } from '#services/api/testing/harness';
-import type { ContainerSpecJson } from '#services/api-types/specs';
+import { Harness } from '#services/daemon/api/testing/harness';
+import type { ContainerSpecJson } from '#services/shared/api-types/specs';
 import { shoal } from '../../testing/shoal.ts';
 
 let api: Harness;

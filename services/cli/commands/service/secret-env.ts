@@ -1,7 +1,7 @@
 /** Applies `--secret-env` and its `-add` and `-rm` forms: a reference to the secret, and a label. */
 import { settings } from '#model/settings/table';
 import { entriesOf } from '#model/settings/values';
-import type { ContainerSpecJson } from '#services/api-types/specs';
+import type { ContainerSpecJson } from '#services/shared/api-types/specs';
 import { changedLabels } from '../setting-flags.ts';
 
 const label = settings.secretEnv.name;

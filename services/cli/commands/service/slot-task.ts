@@ -1,7 +1,7 @@
 /** Finds the task that a name such as `web.2` means, also if that task has ended. */
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { path } from '#services/client/api';
-import type { Client } from '#services/client/client';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import { path } from '#services/shared/client/api';
+import type { Client } from '#services/shared/client/client';
 
 /** A task that waits for its start, as in a loop of restarts, has no output yet. */
 const startedStates: readonly string[] = ['starting', 'running', 'complete', 'failed', 'shutdown'];

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
 import { shoal } from '../../testing/shoal.ts';
 
 async function created(flags: string): Promise<ServiceSpecJson> {

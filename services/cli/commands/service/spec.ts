@@ -9,10 +9,10 @@ import type {
   ContainerSpecJson,
   ServiceSpecJson,
   UpdateConfigJson,
-} from '#services/api-types/specs';
-import { isJob } from '#services/deploy/wait/convergence';
-import { mergeCapabilities } from '../../../parse/capabilities.ts';
-import { splitCommand } from '../../../parse/command-line.ts';
+} from '#services/shared/api-types/specs';
+import { mergeCapabilities } from '#services/shared/parse/capabilities';
+import { splitCommand } from '#services/shared/parse/command-line';
+import { isJob } from '#services/workflows/deploy/wait/convergence';
 import { changedLabels, flaggedLabels } from '../setting-flags.ts';
 import type { ServiceFlags } from './flags.ts';
 import { applyHostAccess } from './host-access.ts';

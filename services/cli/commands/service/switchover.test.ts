@@ -14,7 +14,7 @@ import {
   UpdateStatus,
   UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
-import { Harness } from '#services/api/testing/harness';
+import { Harness } from '#services/daemon/api/testing/harness';
 import { shoal } from '../../testing/shoal.ts';
 
 const { RUNNING, SHUTDOWN } = TaskState;

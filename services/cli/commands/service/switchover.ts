@@ -1,13 +1,13 @@
 /** `shoal service switchover`: makes a database elect another primary, while requests wait. */
 
 import { Exit, interruptedCode, withInterrupt } from '#lib/process/exit';
-import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
-import { path } from '#services/client/api';
-import { NotYet, until } from '#services/client/wait';
-import { slotOf } from '#services/deploy/wait/convergence';
-import { Display } from '#services/deploy/wait/display';
-import { patient, writeOnce } from '#services/deploy/wait/elections';
-import { type WaitFlags, waitFor } from '#services/deploy/wait/wait';
+import type { ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import { path } from '#services/shared/client/api';
+import { NotYet, until } from '#services/shared/client/wait';
+import { slotOf } from '#services/workflows/deploy/wait/convergence';
+import { Display } from '#services/workflows/deploy/wait/display';
+import { patient, writeOnce } from '#services/workflows/deploy/wait/elections';
+import { type WaitFlags, waitFor } from '#services/workflows/deploy/wait/wait';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';

@@ -19,8 +19,8 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { Harness, type Loose } from '#services/api/testing/harness';
-import { makeTask, managerId, workerId } from '#services/api/testing/objects';
+import { Harness, type Loose } from '#services/daemon/api/testing/harness';
+import { makeTask, managerId, workerId } from '#services/daemon/api/testing/objects';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 
 let harness: Harness;

@@ -1,8 +1,8 @@
 /** `shoal stack cancel`. */
 import { visible } from '#lib/text/visible';
-import type { CancelledJson } from '#services/api-types/deployments';
-import { path } from '#services/client/api';
-import { shortCommit, versionText } from '#services/service-spec/version-text';
+import type { CancelledJson } from '#services/shared/api-types/deployments';
+import { path } from '#services/shared/client/api';
+import { shortCommit, versionText } from '#services/shared/service-spec/version-text';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 

@@ -4,7 +4,7 @@ import { beforeEach, describe, test } from 'node:test';
 import { sha256Hex } from '#lib/sha256';
 import { unpackArchive } from '#model/files/archive';
 import { NodeDescription } from '#proto/gen/swarm';
-import { managerId, workerId } from '#services/api/testing/objects';
+import { managerId, workerId } from '#services/daemon/api/testing/objects';
 import { shoal } from '../../testing/shoal.ts';
 import { pathsBench } from './testing/paths-bench.ts';
 

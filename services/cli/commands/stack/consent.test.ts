@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import * as fc from 'fast-check';
 import { leaseMs } from '#model/updates/deployment';
 import { NodeDescription, NodeVolume } from '#proto/gen/swarm';
-import type { Loose } from '#services/api/testing/harness';
+import type { Loose } from '#services/daemon/api/testing/harness';
 import { NeedsConsent, requireAgreed } from '#services/dashboard/model/consent';
 import { Pushes } from '#services/workflows/git-deploy/testing/pushes';
 import { runs } from '#test/support/runs';

@@ -1,7 +1,7 @@
 /** The order in which a deployment creates services whose names another stack may have. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Harness } from '#services/api/testing/harness';
+import { Harness } from '#services/daemon/api/testing/harness';
 import { shoal } from '../../testing/shoal.ts';
 
 const dialling = (host: string, more = 'networks: [front]'): string =>

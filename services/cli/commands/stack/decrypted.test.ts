@@ -8,8 +8,8 @@ import { afterEach, before, beforeEach, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { ownLevel } from '#model/levels/table';
 import { TaskState } from '#proto/gen/swarm';
-import { Site } from '#services/api/access/testing/site';
-import { makeTask } from '#services/api/testing/objects';
+import { Site } from '#services/daemon/api/access/testing/site';
+import { makeTask } from '#services/daemon/api/testing/objects';
 import { gitToolsPath, skipWithoutGitTools } from '#test/support/git-tools';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import { Harness, type Loose } from '#services/api/testing/harness';
+import { Harness, type Loose } from '#services/daemon/api/testing/harness';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 
 const compose = `

@@ -1,9 +1,9 @@
 /** `shoal stack deploy`: gives the library the files, builds and logins of this machine. */
 
-import { type DeployResult, deployStack } from '#services/deploy/stack/deploy';
-import { checkStackName } from '#services/deploy/stack/objects';
-import type { DeployFlags } from '#services/deploy/stack/service-deployer';
-import { patient } from '#services/deploy/wait/elections';
+import { type DeployResult, deployStack } from '#services/workflows/deploy/stack/deploy';
+import { checkStackName } from '#services/workflows/deploy/stack/objects';
+import type { DeployFlags } from '#services/workflows/deploy/stack/service-deployer';
+import { patient } from '#services/workflows/deploy/wait/elections';
 import type { ComposeFlags } from '#services/workflows/stack-files/compose-files';
 import { sourceOf } from '#services/workflows/stack-files/source';
 import type { Context } from '../../context.ts';

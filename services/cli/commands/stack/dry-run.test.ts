@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { must } from '#lib/assert';
 import { Endpoint, TaskState, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
-import { Harness } from '#services/api/testing/harness';
-import { makeTask } from '#services/api/testing/objects';
+import { Harness } from '#services/daemon/api/testing/harness';
+import { makeTask } from '#services/daemon/api/testing/objects';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 
 const words = ['stack', 'deploy', '--resolve-image=never', '-c', '-'];

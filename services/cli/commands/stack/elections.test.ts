@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { Harness, type Loose } from '#services/api/testing/harness';
-import { type Answer, ApiError, type CallOptions } from '#services/client/api';
-import { Client } from '#services/client/client';
+import { Harness, type Loose } from '#services/daemon/api/testing/harness';
+import { type Answer, ApiError, type CallOptions } from '#services/shared/client/api';
+import { Client } from '#services/shared/client/client';
 import { shoal } from '../../testing/shoal.ts';
 
 const deploy = 'stack deploy --resolve-image=never --wait-timeout=9s --prune -y -c - s';

@@ -10,8 +10,8 @@ import { must } from '#lib/assert';
 import { putTarget } from '#model/backups/targets';
 import { ownLevel } from '#model/levels/table';
 import { BackupTarget, BackupTargetSpec, NodeDescription } from '#proto/gen/swarm';
-import { Harness, type Loose } from '#services/api/testing/harness';
-import { makeImage } from '#services/api/testing/objects';
+import { Harness, type Loose } from '#services/daemon/api/testing/harness';
+import { makeImage } from '#services/daemon/api/testing/objects';
 import { shoal } from '../../testing/shoal.ts';
 
 const examples = join(import.meta.dirname, '../../../../examples');

@@ -3,16 +3,16 @@
 import { Exit } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
 import { warningText } from '#lib/text/warning';
-import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
-import { path, unlessRefused } from '#services/client/api';
-import { NotYet } from '#services/client/wait';
-import type { ConsentFlags } from '#services/deploy/gate';
-import { checkGit } from '#services/doctor/checks/git';
-import { shortCommit } from '#services/service-spec/version-text';
-import { requireConsent } from '#services/terminal/consent';
+import type { FollowedStackJson, FollowedStacksJson } from '#services/shared/api-types/git';
+import { path, unlessRefused } from '#services/shared/client/api';
+import { NotYet } from '#services/shared/client/wait';
+import { shortCommit } from '#services/shared/service-spec/version-text';
+import type { ConsentFlags } from '#services/workflows/deploy/gate';
 import type { ComposeFlags } from '#services/workflows/stack-files/compose-files';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { checkGit } from '../../doctor/checks/git.ts';
+import { requireConsent } from '../../terminal/consent.ts';
 import { followCommand, listPath, readFollowed } from './followed.ts';
 import { LogReader, pollLeader } from './output.ts';
 

@@ -1,9 +1,9 @@
 /** Reads the stacks that follow a repository, for the commands that affect them. */
 import { warningText } from '#lib/text/warning';
-import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
-import { unlessDenied } from '#services/client/api';
 import { shellText } from '#services/dashboard/model/text';
-import type { DeployContext } from '#services/deploy/context';
+import type { FollowedStackJson, FollowedStacksJson } from '#services/shared/api-types/git';
+import { unlessDenied } from '#services/shared/client/api';
+import type { DeployContext } from '#services/workflows/deploy/context';
 import type { Context } from '../../context.ts';
 
 export const listPath = '/shoal/v1/followed-stacks';

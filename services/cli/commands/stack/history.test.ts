@@ -5,9 +5,9 @@ import { must } from '#lib/assert';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { recordChange } from '#manager/state/history/revisions';
 import { ServiceRevisionCause, UpdateStatus, UpdateStatusUpdateState } from '#proto/gen/swarm';
-import { Harness, type Loose } from '#services/api/testing/harness';
-import { deploymentsOf } from '#services/deploy/history/deployments';
-import { soundTarget } from '#services/deploy/history/way-back';
+import { Harness, type Loose } from '#services/daemon/api/testing/harness';
+import { deploymentsOf } from '#services/workflows/deploy/history/deployments';
+import { soundTarget } from '#services/workflows/deploy/history/way-back';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 
 const { PAUSED, UPDATING, ROLLBACK_STARTED, ROLLBACK_COMPLETED } = UpdateStatusUpdateState;

@@ -2,16 +2,20 @@
 
 import { ago } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
-import type { DeploymentJson } from '#services/api-types/deployments';
-import { originOf, type PastDeployment, removedBy } from '#services/deploy/history/deployments';
-import { causeOf, pastJson } from '#services/deploy/history/json';
-import { requirePast, wholeHistory } from '#services/deploy/history/past';
-import { findReach } from '#services/deploy/history/reach';
-import { resultText, shortCommit } from '#services/service-spec/version-text';
-import { printTable } from '#services/terminal/table';
+import type { DeploymentJson } from '#services/shared/api-types/deployments';
+import { resultText, shortCommit } from '#services/shared/service-spec/version-text';
+import {
+  originOf,
+  type PastDeployment,
+  removedBy,
+} from '#services/workflows/deploy/history/deployments';
+import { causeOf, pastJson } from '#services/workflows/deploy/history/json';
+import { requirePast, wholeHistory } from '#services/workflows/deploy/history/past';
+import { findReach } from '#services/workflows/deploy/history/reach';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type FormatFlags, formatOption } from '../../output/format-option.ts';
+import { printTable } from '../../terminal/table.ts';
 import { detailLines } from '../service/history.ts';
 
 interface HistoryFlags extends FormatFlags {

@@ -2,9 +2,9 @@
 import { addCount } from '#lib/collections';
 import { compareNatural } from '#lib/text/natural';
 import { stackLabel } from '#model/access/roles';
-import type { ServiceJson } from '#services/api-types/cluster';
-import type { FollowedStackJson } from '#services/api-types/git';
-import { shortCommit } from '#services/service-spec/version-text';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
+import type { FollowedStackJson } from '#services/shared/api-types/git';
+import { shortCommit } from '#services/shared/service-spec/version-text';
 import type { Context } from '../../context.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
 import { readFollowed } from './followed.ts';

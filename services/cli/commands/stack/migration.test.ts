@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { Task, TaskState, TaskStatus } from '#proto/gen/swarm';
-import { Harness } from '#services/api/testing/harness';
+import { Harness } from '#services/daemon/api/testing/harness';
 import { shoal } from '../../testing/shoal.ts';
 
 test('lists: a task exits with 0 → completed if it is not restarted, until another follows', async (t) => {

@@ -6,11 +6,11 @@ import type {
   DeploymentJson,
   DeploymentLogJson,
   DeploymentsJson,
-} from '#services/api-types/deployments';
-import { hasStatus, path } from '#services/client/api';
-import { NotYet, retrying, until } from '#services/client/wait';
-import { hasCommit } from '#services/deploy/history/deployments';
-import { resultText, shortCommit, versionText } from '#services/service-spec/version-text';
+} from '#services/shared/api-types/deployments';
+import { hasStatus, path } from '#services/shared/client/api';
+import { NotYet, retrying, until } from '#services/shared/client/wait';
+import { resultText, shortCommit, versionText } from '#services/shared/service-spec/version-text';
+import { hasCommit } from '#services/workflows/deploy/history/deployments';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 

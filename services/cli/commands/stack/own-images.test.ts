@@ -8,8 +8,8 @@ import { ShoalError } from '#lib/errors';
 import { putDeployment, storedDeployments } from '#manager/state/history/records';
 import { ImageLocation } from '#proto/gen/shoal';
 import { DeploymentState } from '#proto/gen/swarm';
-import { Harness, type Loose } from '#services/api/testing/harness';
-import { makeImage } from '#services/api/testing/objects';
+import { Harness, type Loose } from '#services/daemon/api/testing/harness';
+import { makeImage } from '#services/daemon/api/testing/objects';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 
 const compose = `

@@ -1,13 +1,13 @@
 /** How `stack deploy` and `stack rollback` talk to the user. */
 import { systemClock } from '#lib/clock';
-import type { DeployContext } from '#services/deploy/context';
-import type { GateFlags } from '#services/deploy/gate';
-import { Journal } from '#services/deploy/history/journal';
-import type { WaitFlags } from '#services/deploy/wait/wait';
-import { askerOf } from '#services/terminal/consent';
+import type { DeployContext } from '#services/workflows/deploy/context';
+import type { GateFlags } from '#services/workflows/deploy/gate';
+import { Journal } from '#services/workflows/deploy/history/journal';
+import type { WaitFlags } from '#services/workflows/deploy/wait/wait';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import type { FormatFlags } from '../../output/format-option.ts';
+import { askerOf } from '../../terminal/consent.ts';
 
 export function addPlanOptions(command: ShoalCommand): ShoalCommand {
   return command

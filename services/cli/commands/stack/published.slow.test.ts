@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { parseEnv, promisify } from 'node:util';
 import { listRevisions } from '#manager/state/history/revisions';
-import { Harness, type Loose } from '#services/api/testing/harness';
+import { Harness, type Loose } from '#services/daemon/api/testing/harness';
 import { publishedData } from '#test/support/published-data';
 import { shoal } from '../../testing/shoal.ts';
 

@@ -6,12 +6,12 @@ import { FakeClock } from '#lib/testing/fake-clock';
 import { eventsOf } from '#manager/state/events/derive';
 import { deploymentsMax } from '#manager/state/history/limits';
 import { leaseMs } from '#model/updates/deployment';
-import { Site } from '#services/api/access/testing/site';
-import { Harness, type Loose } from '#services/api/testing/harness';
-import { Client } from '#services/client/client';
-import { readPast } from '#services/deploy/history/past';
-import { rollback } from '#services/deploy/history/rollback';
-import { findTarget, planRollback } from '#services/deploy/history/rollback-plan';
+import { Site } from '#services/daemon/api/access/testing/site';
+import { Harness, type Loose } from '#services/daemon/api/testing/harness';
+import { Client } from '#services/shared/client/client';
+import { readPast } from '#services/workflows/deploy/history/past';
+import { rollback } from '#services/workflows/deploy/history/rollback';
+import { findTarget, planRollback } from '#services/workflows/deploy/history/rollback-plan';
 import { type Outcome, type RunOptions, shoal } from '../../testing/shoal.ts';
 
 const records = '/shoal/v1/stacks/s/deployments';

@@ -3,8 +3,8 @@ import { after, before, describe, test } from 'node:test';
 import { stringify } from 'yaml';
 import { ownLevel } from '#model/levels/table';
 import { EngineDescription, NodeDescription } from '#proto/gen/swarm';
-import { Harness } from '#services/api/testing/harness';
-import { inFileTerms } from '#services/deploy/stack/refusals';
+import { Harness } from '#services/daemon/api/testing/harness';
+import { inFileTerms } from '#services/workflows/deploy/stack/refusals';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 
 /** The options of the service `web`, the key that the refusal names, and further sections. */

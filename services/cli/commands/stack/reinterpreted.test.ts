@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { Harness } from '#services/api/testing/harness';
+import { Harness } from '#services/daemon/api/testing/harness';
 import { shoal } from '../../testing/shoal.ts';
 
 const lines = 'A="Xy7"\nB=Xy7$$\nPLAIN=1\nOWN="1"\n';

@@ -16,7 +16,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import { Harness } from '#services/api/testing/harness';
+import { Harness } from '#services/daemon/api/testing/harness';
 import { shoal } from '../../testing/shoal.ts';
 
 let harness: Harness;

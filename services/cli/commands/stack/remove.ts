@@ -3,15 +3,15 @@
 import { messageOf } from '#lib/errors';
 import { withInterrupt } from '#lib/process/exit';
 import { nsPerMs } from '#lib/time-units';
-import type { TaskJson } from '#services/api-types/cluster';
-import { path } from '#services/client/api';
-import { NotYet, until } from '#services/client/wait';
+import type { TaskJson } from '#services/shared/api-types/cluster';
+import { path } from '#services/shared/client/api';
+import { NotYet, until } from '#services/shared/client/wait';
 import {
   checkStackName,
   findStack,
   inRemovalOrder,
   stackFilter,
-} from '#services/deploy/stack/objects';
+} from '#services/workflows/deploy/stack/objects';
 import type { Context } from '../../context.ts';
 import { unfollow } from './follow.ts';
 import { readFollowed } from './followed.ts';

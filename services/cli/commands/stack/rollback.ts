@@ -1,8 +1,8 @@
 /** `shoal stack rollback`. */
-import { registryHeaders } from '#services/client/registry-auth';
-import { rollback } from '#services/deploy/history/rollback';
-import type { RollbackFlags } from '#services/deploy/history/rollback-steps';
-import { patient } from '#services/deploy/wait/elections';
+import { registryHeaders } from '#services/shared/client/registry-auth';
+import { rollback } from '#services/workflows/deploy/history/rollback';
+import type { RollbackFlags } from '#services/workflows/deploy/history/rollback-steps';
+import { patient } from '#services/workflows/deploy/wait/elections';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { waitTimeoutOption } from '../wait-option.ts';

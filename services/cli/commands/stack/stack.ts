@@ -1,12 +1,12 @@
 /** `shoal stack`: groups of services with the networks, secrets and configs that they use. */
 
 import type { Command } from 'commander';
-import type { TaskJson } from '#services/api-types/cluster';
-import { path } from '#services/client/api';
-import { renderProject } from '#services/compose/render';
-import { readVersions } from '#services/deploy/history/versions';
-import { withRelativePaths } from '#services/deploy/paths/rewrite';
-import { checkStackName, stackFilter } from '#services/deploy/stack/objects';
+import type { TaskJson } from '#services/shared/api-types/cluster';
+import { path } from '#services/shared/client/api';
+import { renderProject } from '#services/shared/compose/render';
+import { readVersions } from '#services/workflows/deploy/history/versions';
+import { withRelativePaths } from '#services/workflows/deploy/paths/rewrite';
+import { checkStackName, stackFilter } from '#services/workflows/deploy/stack/objects';
 import { type ComposeFlags, readStack } from '#services/workflows/stack-files/compose-files';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';

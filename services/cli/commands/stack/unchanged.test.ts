@@ -4,8 +4,8 @@ import { after, before, describe, test } from 'node:test';
 import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { TaskState } from '#proto/gen/swarm';
-import { Harness, type Loose } from '#services/api/testing/harness';
-import { makeTask } from '#services/api/testing/objects';
+import { Harness, type Loose } from '#services/daemon/api/testing/harness';
+import { makeTask } from '#services/daemon/api/testing/objects';
 import { runs } from '#test/support/runs';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 

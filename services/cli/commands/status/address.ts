@@ -1,6 +1,6 @@
 /** The lines of `shoal status` about the floating addresses. */
 import { printable } from '#lib/text/printable';
-import type { EdgeAddressJson } from '#services/api-types/status';
+import type { EdgeAddressJson } from '#services/shared/api-types/status';
 
 function obstacleOf({ Excluded, Unfit }: EdgeAddressJson['Nodes'][number]): string | undefined {
   return Excluded ?? Unfit;

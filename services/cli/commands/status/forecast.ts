@@ -1,7 +1,7 @@
 /** Renders the screen of `shoal status --without`. Pure. */
 import { visible } from '#lib/text/visible';
-import type { ForecastJson, LossEffectJson } from '#services/api-types/status';
-import type { Style } from '#services/terminal/streams';
+import type { ForecastJson, LossEffectJson } from '#services/shared/api-types/status';
+import type { Style } from '../../terminal/streams.ts';
 
 const labels = {
   continues: 'continues',

@@ -3,8 +3,12 @@ import { counted } from '#lib/text/human';
 import { humanDuration } from '#lib/text/human-duration';
 import { objectWords, problemWords } from '#lib/text/problem-text';
 import { visible } from '#lib/text/visible';
-import type { StackCountsJson, StatusJson, SwarmProblemJson } from '#services/api-types/status';
-import type { Style } from '#services/terminal/streams';
+import type {
+  StackCountsJson,
+  StatusJson,
+  SwarmProblemJson,
+} from '#services/shared/api-types/status';
+import type { Style } from '../../terminal/streams.ts';
 import { addressLines } from './address.ts';
 
 /** More lines would push the first ones off the screen. */

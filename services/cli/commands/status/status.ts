@@ -3,13 +3,13 @@
 import { type Command, Option } from 'commander';
 import { messageOf } from '#lib/errors';
 import { Exit, withInterrupt } from '#lib/process/exit';
-import type { ForecastJson, StatusJson } from '#services/api-types/status';
-import { ApiError, path } from '#services/client/api';
-import { delay } from '#services/client/wait';
-import { printStyled } from '#services/terminal/streams';
+import type { ForecastJson, StatusJson } from '#services/shared/api-types/status';
+import { ApiError, path } from '#services/shared/client/api';
+import { delay } from '#services/shared/client/wait';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type FormatFlags, formatOption } from '../../output/format-option.ts';
+import { printStyled } from '../../terminal/streams.ts';
 import { clearScreen } from '../container/usage-table.ts';
 import { notEmpty } from '../not-empty.ts';
 import { renderForecast } from './forecast.ts';

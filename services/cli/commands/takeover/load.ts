@@ -1,10 +1,10 @@
 /** Loads the code of a takeover on demand. infra/bundle.ts keeps it out of the command line's file. */
 
 import type * as Takeover from '#services/takeover/main';
-import { isTyped, readSecret } from '#services/terminal/ask';
-import { withQuestions } from '#services/terminal/consent';
-import { printTable } from '#services/terminal/table';
 import type { Context } from '../../context.ts';
+import { isTyped, readSecret } from '../../terminal/ask.ts';
+import { withQuestions } from '../../terminal/consent.ts';
+import { printTable } from '../../terminal/table.ts';
 
 export function loadTakeover(): Promise<typeof Takeover> {
   return import('#services/takeover/main');

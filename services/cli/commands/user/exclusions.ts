@@ -10,9 +10,9 @@ import {
   type Person,
   personName,
 } from '#model/access/people';
-import type { EventJson } from '#services/api-types/cluster';
-import type { UpdatedUserJson, UserJson } from '#services/api-types/users';
-import { filtersParameter } from '#services/client/api';
+import type { EventJson } from '#services/shared/api-types/cluster';
+import type { UpdatedUserJson, UserJson } from '#services/shared/api-types/users';
+import { filtersParameter } from '#services/shared/client/api';
 import type { Context } from '../../context.ts';
 import { followEvents } from '../events/follow.ts';
 

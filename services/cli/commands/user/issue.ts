@@ -9,11 +9,15 @@ import { systemRandom } from '#lib/random';
 import { parseDuration } from '#lib/text/duration';
 import { createCsr } from '#lib/tls/csr';
 import { generateKey } from '#lib/tls/keys';
-import type { IssuedJson } from '#services/api-types/users';
-import type { Json } from '#services/client/api';
-import { configFolder, contextPaths, readContextMeta } from '#services/client/contexts';
-import { dialerOf } from '#services/client/dial';
-import { isContextName, type StoredContext, writeContext } from '#services/client/save-context';
+import type { IssuedJson } from '#services/shared/api-types/users';
+import type { Json } from '#services/shared/client/api';
+import { configFolder, contextPaths, readContextMeta } from '#services/shared/client/contexts';
+import { dialerOf } from '#services/shared/client/dial';
+import {
+  isContextName,
+  type StoredContext,
+  writeContext,
+} from '#services/shared/client/save-context';
 import type { Context } from '../../context.ts';
 import { exportContext, exportPkcs12, requireOpenssl } from './save.ts';
 

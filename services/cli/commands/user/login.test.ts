@@ -13,10 +13,10 @@ import { rulesOf } from '#model/access/trust';
 import { users } from '#model/access/users';
 import { ownLevel } from '#model/levels/table';
 import { User } from '#proto/gen/swarm';
-import { Site } from '#services/api/access/testing/site';
-import { dayMs, issueServerPair } from '#services/api/access/tls/credentials';
-import { Client } from '#services/client/client';
-import { endpointOf } from '#services/client/endpoint';
+import { Site } from '#services/daemon/api/access/testing/site';
+import { dayMs, issueServerPair } from '#services/daemon/api/access/tls/credentials';
+import { Client } from '#services/shared/client/client';
+import { endpointOf } from '#services/shared/client/endpoint';
 import { TestIssuer } from '#test/support/issuer';
 import { type RunOptions, shoal } from '../../testing/shoal.ts';
 

@@ -6,7 +6,7 @@ import { systemClock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import { authorizationUrl, codeOf, isHttpsUrl, newSecret } from '#lib/oidc/code-flow';
 import { systemRandom } from '#lib/random';
-import type { LoginPageJson } from '#services/api-types/users';
+import type { LoginPageJson } from '#services/shared/api-types/users';
 import type { Context } from '../../context.ts';
 import { browserOf, openInBrowser } from '../dashboard/browser.ts';
 

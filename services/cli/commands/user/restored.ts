@@ -1,6 +1,6 @@
 /** Tells the admin of a restored swarm how its users get their access back. */
-import type { UserJson } from '#services/api-types/users';
-import { unlessRefused } from '#services/client/api';
+import type { UserJson } from '#services/shared/api-types/users';
+import { unlessRefused } from '#services/shared/client/api';
 import type { Context } from '../../context.ts';
 
 export async function noteEndedAccess(context: Context): Promise<void> {

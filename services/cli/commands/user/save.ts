@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import { pack } from 'tar-stream';
-import type { StoredContext } from '#services/client/save-context';
-import { saveFile } from '#services/client/save-file';
+import type { StoredContext } from '#services/shared/client/save-context';
+import { saveFile } from '#services/shared/client/save-file';
 
 /** Writes the archive that `context import` reads. */
 export function exportContext({ meta, pems }: StoredContext, file: string): Promise<void> {

@@ -6,12 +6,12 @@ import { readAtMost } from '#lib/read-at-most';
 import { decodeText } from '#lib/text/text-file';
 import { warningText } from '#lib/text/warning';
 import { isAddress } from '#model/access/people';
-import type { CreatedRuleJson, UserJson } from '#services/api-types/users';
-import type { Json } from '#services/client/api';
-import type { ConsentFlags } from '#services/deploy/gate';
-import { requireConsent } from '#services/terminal/consent';
+import type { CreatedRuleJson, UserJson } from '#services/shared/api-types/users';
+import type { Json } from '#services/shared/client/api';
+import type { ConsentFlags } from '#services/workflows/deploy/gate';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { requireConsent } from '../../terminal/consent.ts';
 import { exclusionsIn } from './exclusions.ts';
 import { gapFindings, ruleWarnings } from './warnings.ts';
 

@@ -1,12 +1,12 @@
 /** `shoal user update`: changes a user or a rule, and says what that means for its logins. */
 
 import { roles } from '#model/access/roles';
-import type { UpdatedUserJson, UserJson } from '#services/api-types/users';
-import { type Json, path } from '#services/client/api';
-import { retryingConflicts } from '#services/client/conflicts';
-import type { ConsentFlags } from '#services/deploy/gate';
-import { requireConsent } from '#services/terminal/consent';
+import type { UpdatedUserJson, UserJson } from '#services/shared/api-types/users';
+import { type Json, path } from '#services/shared/client/api';
+import { retryingConflicts } from '#services/shared/client/conflicts';
+import type { ConsentFlags } from '#services/workflows/deploy/gate';
 import type { Context } from '../../context.ts';
+import { requireConsent } from '../../terminal/consent.ts';
 import { exclusionsIn, noteEndedLogins, noteExclusions, storedSpellings } from './exclusions.ts';
 import { onlyScopesOf, type ProviderFlags, providerJson } from './trust.ts';
 import { gapFindings, ruleWarnings } from './warnings.ts';

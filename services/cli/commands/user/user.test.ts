@@ -4,11 +4,11 @@ import { mkdtemp, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
-import { Site, Visitor } from '#services/api/access/testing/site';
-import type { Json } from '#services/client/api';
-import { Client } from '#services/client/client';
-import { contextPaths } from '#services/client/contexts';
-import { type ConnectionFlags, defaultHost, endpointOf } from '#services/client/endpoint';
+import { Site, Visitor } from '#services/daemon/api/access/testing/site';
+import type { Json } from '#services/shared/client/api';
+import { Client } from '#services/shared/client/client';
+import { contextPaths } from '#services/shared/client/contexts';
+import { type ConnectionFlags, defaultHost, endpointOf } from '#services/shared/client/endpoint';
 import { type Outcome, shoal } from '../../testing/shoal.ts';
 
 let site: Site;

@@ -2,12 +2,12 @@
 
 import type { Command } from 'commander';
 import type { Finding } from '#model/base/finding';
-import type { UserJson, UserSpecJson } from '#services/api-types/users';
-import { requireConsent } from '#services/terminal/consent';
+import type { UserJson, UserSpecJson } from '#services/shared/api-types/users';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { printObject } from '../../output/inspect.ts';
 import { type Column, type ListOptions, printList } from '../../output/list.ts';
+import { requireConsent } from '../../terminal/consent.ts';
 import { changeEach } from '../each.ts';
 import { addInspect } from '../inspect.ts';
 import { warningOfStacks } from '../stack/followed.ts';

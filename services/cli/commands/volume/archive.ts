@@ -4,13 +4,13 @@ import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { versionBefore, versionSupports } from '#model/levels/table';
 import { isRefusedAs } from '#model/reasons/refusals';
-import type { InfoJson } from '#services/api-types/node';
-import { path } from '#services/client/api';
-import { saveFile } from '#services/client/save-file';
-import { isTyped } from '#services/terminal/ask';
-import { requireConsent } from '#services/terminal/consent';
+import type { InfoJson } from '#services/shared/api-types/node';
+import { path } from '#services/shared/client/api';
+import { saveFile } from '#services/shared/client/save-file';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { isTyped } from '../../terminal/ask.ts';
+import { requireConsent } from '../../terminal/consent.ts';
 import { notEmpty } from '../not-empty.ts';
 
 interface BackupFlags {

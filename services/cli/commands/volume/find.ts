@@ -1,6 +1,6 @@
 /** Reaches a volume on whichever node has it. Docker's own routes know only those of one node. */
 import { visible } from '#lib/text/visible';
-import { hasStatus, isUnknownPath, type Json, path } from '#services/client/api';
+import { hasStatus, isUnknownPath, type Json, path } from '#services/shared/client/api';
 import type { Context } from '../../context.ts';
 
 /** Falls back on Docker's route if the daemon lacks Shoal's, unless a `node` is named. */

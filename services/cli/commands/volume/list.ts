@@ -3,8 +3,8 @@
 import { ago, labelsText } from '#lib/text/human';
 import { compareNatural } from '#lib/text/natural';
 import { warningText } from '#lib/text/warning';
-import type { InfoJson, NodeVolumeJson, VolumeJson } from '#services/api-types/node';
-import { filtersParameter } from '#services/client/api';
+import type { InfoJson, NodeVolumeJson, VolumeJson } from '#services/shared/api-types/node';
+import { filtersParameter } from '#services/shared/client/api';
 import type { Context } from '../../context.ts';
 import { type Column, type FilterFlags, isTable, printList } from '../../output/list.ts';
 import { nodeColumn } from '../../output/node-column.ts';

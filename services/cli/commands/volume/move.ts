@@ -1,7 +1,7 @@
 /** `shoal volume move`, `operations` and `cancel`. */
 
 import { ago, shortId } from '#lib/text/human';
-import type { OperationJson } from '#services/api-types/volume-operations';
+import type { OperationJson } from '#services/shared/api-types/volume-operations';
 import {
   beginMove,
   type FollowFlags,

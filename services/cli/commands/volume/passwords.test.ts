@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { driverOptionsOf } from '#model/volumes/mounts';
-import { Site, serviceOf } from '#services/api/access/testing/site';
+import { Site, serviceOf } from '#services/daemon/api/access/testing/site';
 import { shoal } from '../../testing/shoal.ts';
 
 const optionsWith = (o: string) => ({ type: 'cifs', device: '//nas/share', o });

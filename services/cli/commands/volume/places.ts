@@ -1,5 +1,5 @@
 /** `shoal volume use` and `abandon`: change which data replicas use. */
-import { path } from '#services/client/api';
+import { path } from '#services/shared/client/api';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { notEmpty } from '../not-empty.ts';

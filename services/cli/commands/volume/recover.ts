@@ -1,9 +1,9 @@
 /** `shoal volume recover`. */
 
-import { withQuestions } from '#services/terminal/consent';
 import { type RecoverFlags, recover } from '#services/workflows/volume-operations/recover';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { withQuestions } from '../../terminal/consent.ts';
 import { addRestoreOptions } from '../backup/restore.ts';
 import { notEmpty } from '../not-empty.ts';
 

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { parsePairs } from '#lib/text/units';
-import type { VolumeJson } from '#services/api-types/node';
+import type { VolumeJson } from '#services/shared/api-types/node';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { changeEach } from '../each.ts';

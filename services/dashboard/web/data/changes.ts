@@ -2,12 +2,12 @@
 
 import { type Finding, isHarmful } from '#model/base/finding';
 import { isRefusedAs } from '#model/reasons/refusals';
-import type { ServiceJson } from '#services/api-types/cluster';
-import type { DistributionJson } from '#services/api-types/node';
-import type { ServiceSpecJson } from '#services/api-types/specs';
-import type { BackupRunJson } from '#services/api-types/storage';
-import type { DrainJson } from '#services/api-types/volume-operations';
-import { distributionPath, withPinnedImage } from '#services/service-spec/pinned-image';
+import type { BackupRunJson } from '#services/shared/api-types/backups';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
+import type { DistributionJson } from '#services/shared/api-types/node';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
+import type { DrainJson } from '#services/shared/api-types/volume-operations';
+import { distributionPath, withPinnedImage } from '#services/shared/service-spec/pinned-image';
 import { type Agreed, requireAgreed } from '../../model/consent.ts';
 import { get, hasStatus, post } from './api.ts';
 

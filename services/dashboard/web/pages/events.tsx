@@ -3,7 +3,7 @@
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { messageOf } from '#lib/errors';
-import type { EventJson } from '#services/api-types/cluster';
+import type { EventJson } from '#services/shared/api-types/cluster';
 import { eventText, isRoutine, objectName } from '../../model/events.ts';
 import { matches } from '../../model/text.ts';
 import { open, readJsonLines } from '../data/api.ts';

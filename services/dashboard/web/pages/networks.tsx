@@ -2,7 +2,7 @@
 
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { NodeReportJson, VerifyJson } from '#services/api-types/cluster';
+import type { NodeReportJson, VerifyJson } from '#services/shared/api-types/cluster';
 import { counted, matches } from '../../model/text.ts';
 import type { NetworkRow } from '../../overview.ts';
 import { get } from '../data/api.ts';

@@ -1,9 +1,14 @@
 /** The routes of the services, with their certificates and the requests of the last minute. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { RouteJson, RoutesJson } from '#services/api-types/edge';
-import { errorRateText, latencyText } from '#services/service-spec/release-text';
-import { issuerText, optionsText, rateText, routeName } from '#services/service-spec/route-text';
+import type { RouteJson, RoutesJson } from '#services/shared/api-types/edge';
+import { errorRateText, latencyText } from '#services/shared/service-spec/release-text';
+import {
+  issuerText,
+  optionsText,
+  rateText,
+  routeName,
+} from '#services/shared/service-spec/route-text';
 import { expiryOf, revisionText, routeHealth, routeUrl } from '../../model/routes.ts';
 import { counted, matches } from '../../model/text.ts';
 import { useLive, usePolled } from '../data/live.ts';

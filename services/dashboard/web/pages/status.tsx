@@ -1,6 +1,6 @@
 /** The first page: whether all is well, the problems, the updates under way, and advice. */
 import type { VNode } from 'preact';
-import type { StatusJson } from '#services/api-types/status';
+import type { StatusJson } from '#services/shared/api-types/status';
 import { swarmState, unsettledServices } from '../../model/health.ts';
 import { countHealth } from '../../model/problems.ts';
 import { capitalized } from '../../model/text.ts';

@@ -1,9 +1,9 @@
 /** The volumes of all nodes with their backups, the backup targets, and the recent operations. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { NodeVolumeJson } from '#services/api-types/node';
-import type { BackupStatusJson, BackupTargetJson } from '#services/api-types/storage';
-import type { OperationJson } from '#services/api-types/volume-operations';
+import type { BackupStatusJson, BackupTargetJson } from '#services/shared/api-types/backups';
+import type { NodeVolumeJson } from '#services/shared/api-types/node';
+import type { OperationJson } from '#services/shared/api-types/volume-operations';
 import { operationHealth, targetHealth } from '../../model/backups.ts';
 import { capitalized, counted, matches } from '../../model/text.ts';
 import {

@@ -6,7 +6,7 @@ import type {
   BackupStatusJson,
   BackupsJson,
   VolumeBackupJson,
-} from '#services/api-types/storage';
+} from '#services/shared/api-types/backups';
 import { leftOutOf, sortedVolumes, volumeBackupHealth } from '../../model/backups.ts';
 import type { ProblemList } from '../../model/problems.ts';
 import { bytesText, shellText } from '../../model/text.ts';

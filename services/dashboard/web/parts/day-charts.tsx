@@ -1,6 +1,6 @@
 /** The use of processors, memory and disk over the last day, from the history that the nodes keep. */
 import type { VNode } from 'preact';
-import type { NodeUsageJson, ServiceUsageJson } from '#services/api-types/usage';
+import type { NodeUsageJson, ServiceUsageJson } from '#services/shared/api-types/usage';
 import { chartsOf } from '../../model/usage.ts';
 import { useLoad } from '../data/hooks.ts';
 import { usePolled } from '../data/live.ts';

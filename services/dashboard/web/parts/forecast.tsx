@@ -1,6 +1,6 @@
 /** What the loss of a node would cost, as `shoal status --without` says it. */
 import type { VNode } from 'preact';
-import type { ForecastJson } from '#services/api-types/status';
+import type { ForecastJson } from '#services/shared/api-types/status';
 import { usePolled } from '../data/live.ts';
 import { Empty } from './layout.tsx';
 import { Badge } from './status.tsx';

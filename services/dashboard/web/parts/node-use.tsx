@@ -1,6 +1,6 @@
 /** How much of its processors and memory a node uses. */
 import type { VNode } from 'preact';
-import type { NodeUsageJson } from '#services/api-types/usage';
+import type { NodeUsageJson } from '#services/shared/api-types/usage';
 import { currentUse } from '../../model/usage.ts';
 import { usePolled } from '../data/live.ts';
 

@@ -1,7 +1,7 @@
 /** Problems as cards: one for each root, with what follows from it. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { SwarmProblemJson } from '#services/api-types/status';
+import type { SwarmProblemJson } from '#services/shared/api-types/status';
 import { lastFailure } from '../../model/deployments.ts';
 import {
   groupsOf,

@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { messageOf } from '#lib/errors';
-import { isUnderWay } from '#services/service-spec/release-text';
+import { isUnderWay } from '#services/shared/service-spec/release-text';
 import type { Agreed } from '../../model/consent.ts';
 import { isJob } from '../../model/health.ts';
 import { counted, withoutDigest } from '../../model/text.ts';

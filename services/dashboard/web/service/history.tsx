@@ -2,8 +2,12 @@
 
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { FieldChangeJson, RevisionJson, RollbackJson } from '#services/api-types/history';
-import { releaseLines } from '#services/service-spec/release-text';
+import type {
+  FieldChangeJson,
+  RevisionJson,
+  RollbackJson,
+} from '#services/shared/api-types/history';
+import { releaseLines } from '#services/shared/service-spec/release-text';
 import { capitalized, shortDigest } from '../../model/text.ts';
 import { get, post } from '../data/api.ts';
 import { rollBack, rollbackPath } from '../data/changes.ts';

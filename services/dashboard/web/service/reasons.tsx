@@ -1,7 +1,7 @@
 /** Why tasks of a service are missing, as `shoal service explain` says it. */
 
 import type { VNode } from 'preact';
-import type { ExplanationJson, ProblemJson } from '#services/api-types/history';
+import type { ExplanationJson, ProblemJson } from '#services/shared/api-types/history';
 import { hasRollout, serviceHealth } from '../../model/health.ts';
 import { counted, numberText } from '../../model/text.ts';
 import { get } from '../data/api.ts';

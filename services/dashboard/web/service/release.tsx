@@ -1,8 +1,8 @@
 /** The release of a service while it is under way: its steps, its figures, promote and abort. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ReleaseJson } from '#services/api-types/edge';
-import { figuresText } from '#services/service-spec/release-text';
+import type { ReleaseJson } from '#services/shared/api-types/edge';
+import { figuresText } from '#services/shared/service-spec/release-text';
 import { promoteEffect, stagesOf } from '../../model/routes.ts';
 import { withoutDigest } from '../../model/text.ts';
 import { post } from '../data/api.ts';

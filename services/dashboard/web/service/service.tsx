@@ -1,6 +1,6 @@
 /** One service: its state, what keeps it from running, and its tabs. */
 import type { VNode } from 'preact';
-import { isUnderWay } from '#services/service-spec/release-text';
+import { isUnderWay } from '#services/shared/service-spec/release-text';
 import { volumesOfServices } from '../../model/backups.ts';
 import { rollbackText, serviceHealth } from '../../model/health.ts';
 import { withoutDigest } from '../../model/text.ts';

@@ -1,6 +1,6 @@
 /** The settings of a service. */
 import type { VNode } from 'preact';
-import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import { type SettingsGroup, settingsOf } from '../../model/settings.ts';
 import { get } from '../data/api.ts';
 import { useLoad } from '../data/hooks.ts';

@@ -2,7 +2,7 @@
 import { FitAddon } from '@xterm/addon-fit';
 import { Terminal } from '@xterm/xterm';
 import { ignoreRejection } from '#lib/signal';
-import { splitCommand } from '#services/parse/command-line';
+import { splitCommand } from '#services/shared/parse/command-line';
 import { get, openSocket, post } from '../data/api.ts';
 
 const defaultCommand = ['sh', '-c', 'command -v bash >/dev/null && exec bash; exec sh'];

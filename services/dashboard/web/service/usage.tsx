@@ -4,7 +4,7 @@ import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { systemClock } from '#lib/clock';
 import { messageOf } from '#lib/errors';
-import type { StatsJson } from '#services/api-types/tasks';
+import type { StatsJson } from '#services/shared/api-types/tasks';
 import { bytesText } from '../../model/text.ts';
 import {
   cpuPercentOf,

@@ -1,8 +1,8 @@
 /** The buttons that sync a stack, and that retry, accept or cancel a deployment. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { PastDeploymentJson } from '#services/api-types/stacks';
-import { shortCommit } from '#services/service-spec/version-text';
+import type { PastDeploymentJson } from '#services/shared/api-types/stacks';
+import { shortCommit } from '#services/shared/service-spec/version-text';
 import { capitalized, shellText } from '../../model/text.ts';
 import { post } from '../data/api.ts';
 import type { Warnings } from '../data/changes.ts';

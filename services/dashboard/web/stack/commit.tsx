@@ -1,7 +1,7 @@
 /** Names a commit of a stack. */
 import type { VNode } from 'preact';
 import { visible } from '#lib/text/visible';
-import { shortCommit } from '#services/service-spec/version-text';
+import { shortCommit } from '#services/shared/service-spec/version-text';
 import { describing } from '../../model/deployments.ts';
 import { commitUrl } from '../../model/forge.ts';
 import type { OfStack } from './data.ts';

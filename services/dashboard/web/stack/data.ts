@@ -1,7 +1,7 @@
 /** Polls the repositories and the deployments of stacks, because a new phase causes no event. */
-import type { DeploymentsJson } from '#services/api-types/deployments';
-import type { FollowedStackJson, FollowedStacksJson } from '#services/api-types/git';
-import type { StackHistoryJson } from '#services/api-types/stacks';
+import type { DeploymentsJson } from '#services/shared/api-types/deployments';
+import type { FollowedStackJson, FollowedStacksJson } from '#services/shared/api-types/git';
+import type { StackHistoryJson } from '#services/shared/api-types/stacks';
 import type { History } from '../../model/deployments.ts';
 import type { ServiceRow } from '../../overview.ts';
 import { get, hasStatus } from '../data/api.ts';

@@ -1,7 +1,7 @@
 /** The deployments of a stack, newest first, each with what it has changed. */
 import type { VNode } from 'preact';
 import { visible } from '#lib/text/visible';
-import type { PastDeploymentJson } from '#services/api-types/stacks';
+import type { PastDeploymentJson } from '#services/shared/api-types/stacks';
 import {
   deploymentHealth,
   deploymentTitle,

@@ -1,7 +1,7 @@
 /** The repository that a stack follows, and which of its commits run and wait. */
 import type { VNode } from 'preact';
-import type { FollowedStackJson } from '#services/api-types/git';
-import { shortCommit } from '#services/service-spec/version-text';
+import type { FollowedStackJson } from '#services/shared/api-types/git';
+import { shortCommit } from '#services/shared/service-spec/version-text';
 import { deploymentHealth, withId } from '../../model/deployments.ts';
 import { capitalized } from '../../model/text.ts';
 import type { Health, Tone } from '../../model/tone.ts';

@@ -1,7 +1,7 @@
 /** Shows the plan for the rollback of a stack, and lets the daemon carry it out. */
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { RollbackPlanJson } from '#services/api-types/stacks';
+import type { RollbackPlanJson } from '#services/shared/api-types/stacks';
 import { isUnderWay } from '../../model/deployments.ts';
 import { capitalized, shellText } from '../../model/text.ts';
 import { post } from '../data/api.ts';

@@ -31,7 +31,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
-import type { Inventory, StandaloneContainer } from '../../node/steps.ts';
+import type { Inventory, StandaloneContainer } from '#services/daemon/takeover/steps';
 
 let made = 0;
 

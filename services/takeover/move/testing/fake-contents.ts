@@ -1,5 +1,11 @@
 /** The images and the volumes at /data of the containers in a `World`. */
-import type { DockerImage, DockerTasks, NodeSteps, OwnVolume, Replica } from '../../node/steps.ts';
+import type {
+  DockerImage,
+  DockerTasks,
+  NodeSteps,
+  OwnVolume,
+  Replica,
+} from '#services/daemon/takeover/steps';
 import type { FakeSwarm, FakeTask } from './fake-swarm.ts';
 import type { Call } from './world.ts';
 

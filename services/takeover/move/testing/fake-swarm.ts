@@ -4,9 +4,9 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Random } from '#lib/random';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
-import type { ServiceSpecJson } from '#services/api-types/specs';
-import { ApiError } from '#services/client/api';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
+import { ApiError } from '#services/shared/client/api';
 import type { Service } from '../systems.ts';
 
 type Template = ServiceSpecJson['TaskTemplate'];

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import type { Finding } from '#model/base/finding';
-import type { ServiceSpecJson } from '#services/api-types/specs';
-import { Gate } from '#services/deploy/gate';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
+import { Gate } from '#services/workflows/deploy/gate';
 import { moveGroups } from '../move.ts';
 import { isMarked } from '../parking.ts';
 import type { Systems } from '../systems.ts';

@@ -6,12 +6,12 @@
 import { setImmediate } from 'node:timers/promises';
 import { type Random, seededRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
-import type { ServiceSpecJson } from '#services/api-types/specs';
-import { ApiError } from '#services/client/api';
-import { passGate } from '#services/deploy/gate';
-import type { Finding } from '../../finding.ts';
+import type { Finding } from '#services/daemon/takeover/finding';
+import type { Inventory, NodeSteps, UnsharedVolume } from '#services/daemon/takeover/steps';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
+import { ApiError } from '#services/shared/client/api';
+import { passGate } from '#services/workflows/deploy/gate';
 import { inventory } from '../../import/testing/docker-swarm.ts';
-import type { Inventory, NodeSteps, UnsharedVolume } from '../../node/steps.ts';
 import type { Group } from '../../plan/types.ts';
 import type { GroupRecord, Homes, TakeoverRecord, Versioned } from '../../record.ts';
 import type { Survey, Swarm, Systems } from '../systems.ts';

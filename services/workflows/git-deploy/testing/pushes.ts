@@ -13,10 +13,10 @@ import type { GitOutcome } from '#model/git/order';
 import { ownLevel } from '#model/levels/table';
 import { ImageLocation, NodeImage } from '#proto/gen/shoal';
 import { GitSpec, Task, TaskState, TaskStatus } from '#proto/gen/swarm';
-import { Site } from '#services/api/access/testing/site';
-import type { Loose } from '#services/api/testing/harness';
-import { makeImage, workerId } from '#services/api/testing/objects';
 import { type Outcome, shoal } from '#services/cli/testing/shoal';
+import { Site } from '#services/daemon/api/access/testing/site';
+import type { Loose } from '#services/daemon/api/testing/harness';
+import { makeImage, workerId } from '#services/daemon/api/testing/objects';
 import { unattendedContext } from '../context.ts';
 import { deployCommit } from '../deploy.ts';
 

@@ -1,13 +1,13 @@
 /** Looks at a proxy's tasks and at the edge, before and after each step of `route fallback`. */
 import { text } from 'node:stream/consumers';
 import { traefikHostsOf } from '#model/edge/traefik-hosts';
-import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
-import type { RoutesJson } from '#services/api-types/edge';
-import type { ContainerSpecJson } from '#services/api-types/specs';
-import { filtersParameter, path, unlessRefused } from '#services/client/api';
-import type { Client } from '#services/client/client';
-import { settingsFilesOf } from '#services/deploy/routes/traefik';
-import { nodeProblems } from '#services/service-spec/route-text';
+import type { ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import type { RoutesJson } from '#services/shared/api-types/edge';
+import type { ContainerSpecJson } from '#services/shared/api-types/specs';
+import { filtersParameter, path, unlessRefused } from '#services/shared/client/api';
+import type { Client } from '#services/shared/client/client';
+import { nodeProblems } from '#services/shared/service-spec/route-text';
+import { settingsFilesOf } from '#services/workflows/deploy/routes/traefik';
 import type { Ports } from './plan.ts';
 import { ask, isFromSite, isUnderstood, type Probe } from './probe.ts';
 

@@ -5,24 +5,24 @@ import { Exit, withInterrupt } from '#lib/process/exit';
 import { visible } from '#lib/text/visible';
 import type { Finding } from '#model/base/finding';
 import { fallbackPorts } from '#model/settings/types/route-options';
-import type { ServiceJson, TaskJson } from '#services/api-types/cluster';
-import type { RevisionJson } from '#services/api-types/history';
-import type { ContainerSpecJson, ServiceSpecJson } from '#services/api-types/specs';
-import { path } from '#services/client/api';
-import { untilClear } from '#services/client/wait';
-import type { DeployContext } from '#services/deploy/context';
-import type { ConsentFlags } from '#services/deploy/gate';
-import { passGate } from '#services/deploy/gate';
+import type { ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
+import type { RevisionJson } from '#services/shared/api-types/history';
+import type { ContainerSpecJson, ServiceSpecJson } from '#services/shared/api-types/specs';
+import { path } from '#services/shared/client/api';
+import { untilClear } from '#services/shared/client/wait';
+import type { UserContext } from '#services/workflows/context/context';
+import type { DeployContext } from '#services/workflows/deploy/context';
+import type { ConsentFlags } from '#services/workflows/deploy/gate';
+import { passGate } from '#services/workflows/deploy/gate';
 import {
   fallbackLabel,
   isFallbackSpec,
   stackFileAdvice,
-} from '#services/deploy/routes/fallback-file';
-import { sendService } from '#services/deploy/service/send';
-import { DryRunClient } from '#services/deploy/stack/dry-run';
-import { targetOf } from '#services/deploy/wait/target';
-import { waitFor } from '#services/deploy/wait/wait';
-import type { UserContext } from '#services/workflows/context/context';
+} from '#services/workflows/deploy/routes/fallback-file';
+import { sendService } from '#services/workflows/deploy/service/send';
+import { DryRunClient } from '#services/workflows/deploy/stack/dry-run';
+import { targetOf } from '#services/workflows/deploy/wait/target';
+import { waitFor } from '#services/workflows/deploy/wait/wait';
 import * as checks from './checks.ts';
 import {
   hasHostPorts,

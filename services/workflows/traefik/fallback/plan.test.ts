@@ -1,9 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
-import type { ContainerSpecJson, PortJson, ServiceSpecJson } from '#services/api-types/specs';
-import { refuseFileWithoutFallback, stackFileAdvice } from '#services/deploy/routes/fallback-file';
-import { settingsFilesOf } from '#services/deploy/routes/traefik';
+import type {
+  ContainerSpecJson,
+  PortJson,
+  ServiceSpecJson,
+} from '#services/shared/api-types/specs';
+import {
+  refuseFileWithoutFallback,
+  stackFileAdvice,
+} from '#services/workflows/deploy/routes/fallback-file';
+import { settingsFilesOf } from '#services/workflows/deploy/routes/traefik';
 import { portsBehind, type Step, stepsFor, trustingEdge } from './plan.ts';
 
 const edge = ['169.254.0.0/16', '10.240.0.0/12'];

@@ -1,12 +1,16 @@
 /** Decides which updates put a proxy behind the edge, or says why none can. Pure. */
-import type { ContainerSpecJson, PortJson, ServiceSpecJson } from '#services/api-types/specs';
-import { fallbackLabel, isEdgePort } from '#services/deploy/routes/fallback-file';
+import type {
+  ContainerSpecJson,
+  PortJson,
+  ServiceSpecJson,
+} from '#services/shared/api-types/specs';
+import { fallbackLabel, isEdgePort } from '#services/workflows/deploy/routes/fallback-file';
 import {
   entryPointsOf,
   trustedBy,
   unsavedStorageOf,
   withTrust,
-} from '#services/deploy/routes/traefik';
+} from '#services/workflows/deploy/routes/traefik';
 
 export interface Ports {
   readonly http: number;

@@ -4,9 +4,9 @@ import { addAbortSignal, Duplex, Readable } from 'node:stream';
 import { connect } from 'node:tls';
 import { systemClock } from '#lib/clock';
 import { hasCode } from '#lib/errors';
-import { hasStatus, path } from '#services/client/api';
-import type { Client } from '#services/client/client';
-import { readFrames } from '#services/client/frames';
+import { hasStatus, path } from '#services/shared/client/api';
+import type { Client } from '#services/shared/client/client';
+import { readFrames } from '#services/shared/client/frames';
 
 export interface Probe {
   readonly host: string;

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { read } from '#model/settings/read';
 import { type Labels, settings } from '#model/settings/table';
-import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
 import { runs } from '#test/support/runs';
 import { keysOfYaml } from './keys.ts';
 import { type Suggestion, suggestRoutes } from './plan.ts';

@@ -3,8 +3,8 @@
 import { readStored } from '#model/settings/read';
 import { type Labels, settings } from '#model/settings/table';
 import { entriesOf } from '#model/settings/values';
-import type { ServiceSpecJson } from '#services/api-types/specs';
-import { flagsOf, variablesOf } from '#services/deploy/routes/traefik-settings';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
+import { flagsOf, variablesOf } from '#services/workflows/deploy/routes/traefik-settings';
 import { below, hasSection, isTrue, type Keys, keysOf, named } from './keys.ts';
 
 export interface EntryPoint {

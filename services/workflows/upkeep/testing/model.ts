@@ -2,7 +2,7 @@
 
 import { Exit } from '#lib/process/exit';
 import { rebootMarkOf } from '#model/node/reboot';
-import type { NodeJson, ServiceJson, TaskJson } from '#services/api-types/cluster';
+import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
 import type { Facts, Machines, Package, Plan, Swarm, Upkeep } from '../types.ts';
 
 export const balancerMs = 30_000;

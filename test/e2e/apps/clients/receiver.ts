@@ -1,7 +1,7 @@
 /** A webhook on the switch that receives the swarm's alerts as JSON. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SwarmProblemJson } from '#services/api-types/status';
+import type { SwarmProblemJson } from '#services/shared/api-types/status';
 import { switchAddress } from '../../edge/edge-lab.ts';
 import { waitFor } from '../../support/wait.ts';
 import { type AppsLab, deadlineMs } from '../lab.ts';

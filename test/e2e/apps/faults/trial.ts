@@ -1,6 +1,6 @@
 /** Runs a fault against the machine that has the lead, the address and the primary. */
 import assert from 'node:assert/strict';
-import type { StatusJson } from '#services/api-types/status';
+import type { StatusJson } from '#services/shared/api-types/status';
 import { waitFor } from '../../support/wait.ts';
 import { failedSeconds } from '../clients/customers.ts';
 import type { Alert, Receiver } from '../clients/receiver.ts';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DeploymentJson, DeploymentsJson } from '#services/api-types/deployments';
-import { resultText } from '#services/service-spec/version-text';
+import type { DeploymentJson, DeploymentsJson } from '#services/shared/api-types/deployments';
+import { resultText } from '#services/shared/service-spec/version-text';
 import { gitToolsPath } from '../../../support/git-tools.ts';
 import { mustType } from '../../support/manual.ts';
 import { waitFor } from '../../support/wait.ts';

@@ -1,7 +1,7 @@
 /** A person's rollback goes to the previous commit, and holds on every manager. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { FollowedStacksJson } from '#services/api-types/git';
+import type { FollowedStacksJson } from '#services/shared/api-types/git';
 import { waitFor } from '../../support/wait.ts';
 import { deadlineMs } from '../lab.ts';
 import type { PushLab } from './lab.ts';

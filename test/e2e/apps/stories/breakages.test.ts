@@ -11,7 +11,7 @@ import { after, before, describe, type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
 import { serverCertificate } from '#lib/tls/testing/server-certificate';
-import type { StatusJson, SwarmProblemJson } from '#services/api-types/status';
+import type { StatusJson, SwarmProblemJson } from '#services/shared/api-types/status';
 import { launchBrowser } from '#test/support/browser';
 import { ask, Load } from '../../edge/client.ts';
 import { mustRun } from '../../support/command.ts';

@@ -1,7 +1,7 @@
 /** The members of the part `postgres-17`: their passwords, their checks, and how they mend. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import { mustType, type } from '../../support/manual.ts';
 import { waitFor } from '../../support/wait.ts';
 import { deadlineMs } from '../lab.ts';

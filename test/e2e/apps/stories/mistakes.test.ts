@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, test } from 'node:test';
-import type { ServiceJson } from '#services/api-types/cluster';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import { registryFlags, type TaskJson } from '../../support/lab.ts';
 import { postingWriter, protocols } from '../clients/curl.ts';
 import { assertEachOnce, Writers } from '../clients/writers.ts';

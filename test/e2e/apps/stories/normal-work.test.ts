@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { StatusJson } from '#services/api-types/status';
+import type { StatusJson } from '#services/shared/api-types/status';
 import { ask, Load, openWebSocket, ping } from '../../edge/client.ts';
 import { waitFor } from '../../support/wait.ts';
 import { Receiver } from '../clients/receiver.ts';

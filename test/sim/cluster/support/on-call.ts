@@ -4,7 +4,7 @@ import { alertLedgers } from '#model/alerts/records';
 import { observedState } from '#model/base/task-state';
 import { problemRecords } from '#model/problems/open';
 import { type Problem, ProblemSeverity, TaskState } from '#proto/gen/swarm';
-import type { SwarmProblemJson } from '#services/api-types/status';
+import type { SwarmProblemJson } from '#services/shared/api-types/status';
 import type { SimCluster } from '../cluster.ts';
 import { type Second, siteHost, stack } from './cafe.ts';
 import { Leadership } from './leadership.ts';

@@ -6,7 +6,7 @@ import { explain } from '#lib/errors';
 import type { ContainerRequest } from '#machine/runtime/types';
 import type { Change, ReadTx } from '#manager/state/store/types';
 import { DispatcherService, NodeRole, type Task, type TaskSpec, TaskState } from '#proto/gen/swarm';
-import { nodeSealing } from '#services/node/identity/node-sealing';
+import { nodeSealing } from '#services/daemon/node/identity/node-sealing';
 import type { SentMessage } from '../../world/transport/stacks.ts';
 import type { SimCluster } from '../cluster.ts';
 import { paths } from '../daemon.ts';

@@ -8,7 +8,7 @@ import { within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { ChannelOptions } from '#lib/rpc/channel';
 import type { Transport } from '#lib/rpc/transport';
-import { parseHostPort } from '#services/node/address';
+import { parseHostPort } from '#services/shared/host/address';
 import type { SimProcess } from '../process.ts';
 import type { World } from '../world.ts';
 import type { Established } from './call.ts';

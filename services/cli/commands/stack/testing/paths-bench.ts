@@ -13,8 +13,8 @@ import {
   NodeDescription,
   NodeVolume,
 } from '#proto/gen/swarm';
-import { Harness, type Loose } from '#services/api/testing/harness';
-import { managerId, workerId } from '#services/api/testing/objects';
+import { Harness, type Loose } from '#services/daemon/api/testing/harness';
+import { managerId, workerId } from '#services/daemon/api/testing/objects';
 import { type Outcome, shoal } from '../../../testing/shoal.ts';
 
 type States = readonly Partial<CarriedVolumeState>[];

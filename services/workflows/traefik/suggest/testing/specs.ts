@@ -1,6 +1,6 @@
 /** Specs of Traefik and of the services behind it. */
 import type { Labels } from '#model/settings/table';
-import type { ServiceSpecJson } from '#services/api-types/specs';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
 
 /** Its entry points `web` and `websecure` are public, and `admin` is not. */
 export function proxy(...more: readonly string[]): ServiceSpecJson {

@@ -1,7 +1,7 @@
 /** What a host has of the swarm on its disk, in its runtime and in its kernel. */
 import { X509Certificate } from 'node:crypto';
 import { taskIdLabel } from '#model/base/task-name';
-import type { SwarmMembership } from '#services/api/backend';
+import type { SwarmMembership } from '#services/daemon/api/backend';
 import { paths } from '../../daemon.ts';
 import type { SimHost } from '../../host.ts';
 

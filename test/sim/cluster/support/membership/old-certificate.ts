@@ -3,7 +3,7 @@ import { createClient } from '#lib/rpc/client';
 import { createCsr } from '#lib/tls/csr';
 import { caServerName } from '#manager/nodes/ca/node-certificate';
 import { ControlService, IssueNodeCertificateRequest, NodeCAService } from '#proto/gen/swarm';
-import { clientTlsOf, type Material } from '#services/node/identity/material';
+import { clientTlsOf, type Material } from '#services/daemon/node/identity/material';
 import type { SimCluster } from '../../cluster.ts';
 import type { SimHost } from '../../host.ts';
 

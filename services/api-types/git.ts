@@ -1,6 +1,0 @@
-/** The JSON of the stacks that follow a Git repository. */
-import type { list } from '../api/routes/stack/git.ts';
-import type { Item, Result } from './derive.ts';
-
-export type FollowedStacksJson = Result<typeof list>;
-export type FollowedStackJson = Item<FollowedStacksJson['Stacks']>;

@@ -1,0 +1,2 @@
+/** The plugins of a node, as the API shows them. */
+export type { PluginJson, PrivilegeJson } from '#services/daemon/api/routes/plugins/common';
