@@ -42,7 +42,7 @@ import { GitFollower, type GitRunner } from './sources/git/follower.ts';
 import { followActor } from './sources/image-tags/decide.ts';
 import { Follower } from './sources/image-tags/follower.ts';
 import type { TagDigests } from './sources/image-tags/lookups.ts';
-import { createGroupKeeper } from './sources/takeover/holds.ts';
+import { createGroupKeeper } from './sources/takeover/keeper.ts';
 import { DeploymentLogs } from './state/history/logs/keeper.ts';
 import { createHistorySweeper } from './state/history/sweeper.ts';
 import { DeferredLoop } from './state/loop/deferred.ts';

@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
 import { seededRandom } from '#lib/random';
 import { addCluster, context, createFixture } from '#manager/control/testing/fixture';
-import { firstState } from '#manager/sources/takeover/with-holds';
+import { firstState } from '#manager/sources/takeover/first-state';
 import { readFormerNodes } from '#manager/tasks/scheduler/former-nodes';
 import { vniOf, vniOption } from '#model/network/network';
 import {

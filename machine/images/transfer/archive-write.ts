@@ -7,7 +7,7 @@ import { type Pack, pack } from 'tar-stream';
 import { mediaTypes, renderManifest } from '../registry-client/manifest.ts';
 import { familiarName, parseReference } from '../registry-client/reference.ts';
 import { sha256Digest } from '../registry-client/registry.ts';
-import type { LeasedImage } from './held-image.ts';
+import type { LeasedImage } from './leased-image.ts';
 
 export interface SavedImage extends LeasedImage {
   /** A tag in full form; undefined to save the image without a name. */

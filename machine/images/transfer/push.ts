@@ -25,7 +25,7 @@ import {
 } from '../registry-client/upload-retry.ts';
 import type { PullProgress } from '../types.ts';
 import { compressLayer, type Leased } from './compress.ts';
-import { leaseImage } from './held-image.ts';
+import { leaseImage } from './leased-image.ts';
 
 /** Compression takes a thread of Node.js's pool of four, which file access needs, too. */
 const layersAtOnceMax = 3;

@@ -16,8 +16,8 @@ import { download } from '../registry-client/transport/download.ts';
 import { withRetries } from '../registry-client/transport/retry.ts';
 import type { PullProgress } from '../types.ts';
 import { packed, type SavedImage, writeArchive } from './archive-write.ts';
-import { leaseImage } from './held-image.ts';
 import { type ImportRequest, importFiles } from './import-files.ts';
+import { leaseImage } from './leased-image.ts';
 import { type PushedImage, pushImage } from './push.ts';
 
 export interface ImageTransfers {

@@ -30,8 +30,8 @@ import {
 import type { ArchiveEntry, Owner } from '#model/files/archive';
 import type { MountRequest } from '../../runtime/types.ts';
 import { type Listing, listingOf } from './content.ts';
-import { writablePaths } from './held.ts';
 import { overwrite } from './overwrite.ts';
+import { writablePaths } from './writable-paths.ts';
 
 const temporaryName = '.shoal-carried';
 

@@ -14,7 +14,7 @@ import {
   storedGroup,
   storedGroups,
 } from '#manager/sources/takeover/groups';
-import { applyGroups } from '#manager/sources/takeover/holds';
+import { applyGroups } from '#manager/sources/takeover/keeper';
 import { originOf, origins } from '#manager/sources/takeover/origins';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { isTerminal, observedState } from '#model/base/task-state';

@@ -2,7 +2,7 @@
 import { refusal } from '#lib/errors';
 import { ipBlockHas, parseIp, parseIpBlock } from '#lib/ip/ip-block';
 import { portsOf } from '#manager/model/service-ports';
-import { asInDocker } from '#manager/sources/takeover/holds';
+import { asInDocker } from '#manager/sources/takeover/keeper';
 import { originOf } from '#manager/sources/takeover/origins';
 import type { ReadTx } from '#manager/state/store/types';
 import { deepEqual } from '#model/base/equal';

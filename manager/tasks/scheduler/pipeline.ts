@@ -24,6 +24,7 @@ import {
   swapFilter,
   tablesFilter,
 } from './filters/abilities.ts';
+import { blockedVolumeFilter } from './filters/blocked-volume.ts';
 import { conditionFilter } from './filters/condition.ts';
 import { constraintFilter } from './filters/constraint.ts';
 import type { Filter } from './filters/filter.ts';
@@ -34,7 +35,6 @@ import { pluginFilter } from './filters/plugin.ts';
 import { aliveFilter, readyFilter } from './filters/ready.ts';
 import { resourceFilter } from './filters/resource.ts';
 import { runtimeFilter } from './filters/runtime.ts';
-import { blockedVolumeFilter } from './filters/volume-hold.ts';
 import type { NodeInfo } from './node-info.ts';
 
 /** In the order in which they are asked. Each returns undefined if it does not apply to the task. */

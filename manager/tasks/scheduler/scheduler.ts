@@ -31,8 +31,8 @@ import {
   TaskStatus,
 } from '#proto/gen/swarm';
 import type { Decision } from './decision.ts';
+import { blockedName } from './filters/blocked-volume.ts';
 import { resourceFilter } from './filters/resource.ts';
-import { blockedName } from './filters/volume-hold.ts';
 import { readFormerNodes } from './former-nodes.ts';
 import { isAbandoned, isPending, Mirror } from './mirror.ts';
 import { NodeInfo } from './node-info.ts';

@@ -1,7 +1,7 @@
 /** Brings Docker's state into Shoal: all of it at the first `start`, and its changes at later ones. */
 
 import { warningText } from '#lib/text/warning';
-import { firstState } from '#manager/sources/takeover/with-holds';
+import { firstState } from '#manager/sources/takeover/first-state';
 import type { Finding } from '#services/daemon/takeover/finding';
 import { isBlocking } from '#services/daemon/takeover/finding';
 import type { Inventory, Progress } from '#services/daemon/takeover/steps';

@@ -7,7 +7,7 @@ import { isLost } from '#model/node/basics';
 import { outlastsReplicas } from '#model/volumes/drain';
 import { type Node, NodeSpecAvailability, type Task, TaskState } from '#proto/gen/swarm';
 import { runEarlierRevision } from '../depends-on/earlier.ts';
-import { checkDependencies } from '../depends-on/hold.ts';
+import { checkDependencies } from '../depends-on/plan.ts';
 import { Draft } from '../draft.ts';
 import { isFilled } from '../filled.ts';
 import { removeTasksOfJob } from '../jobs/former-job.ts';

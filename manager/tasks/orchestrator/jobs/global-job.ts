@@ -5,7 +5,7 @@
 
 import { isBetweenRuns } from '#model/schedule/status';
 import { type Node, NodeSpecAvailability, TaskState } from '#proto/gen/swarm';
-import { checkDependencies, replacePreparedTasks } from '../depends-on/hold.ts';
+import { checkDependencies, replacePreparedTasks } from '../depends-on/plan.ts';
 import { Draft } from '../draft.ts';
 import { placementCheck } from '../placement.ts';
 import type { Plan, PlanInput } from '../plan.ts';

@@ -8,7 +8,7 @@ import { isBetweenRuns } from '#model/schedule/status';
 import { stopGraceMs } from '#model/service/defaults';
 import { isOfIteration } from '#model/service/iteration';
 import { type ReplicatedJob, type Task, TaskState } from '#proto/gen/swarm';
-import { checkDependencies, replacePreparedTasks } from '../depends-on/hold.ts';
+import { checkDependencies, replacePreparedTasks } from '../depends-on/plan.ts';
 import { Draft } from '../draft.ts';
 import { stopWaitMs } from '../limits.ts';
 import type { Plan, PlanInput } from '../plan.ts';

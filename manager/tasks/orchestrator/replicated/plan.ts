@@ -6,12 +6,12 @@
 import { isSideBySide } from '#model/release/release';
 import { desiredReplicas } from '#model/scaling/replicas';
 import { runEarlierRevision } from '../depends-on/earlier.ts';
-import { checkDependencies } from '../depends-on/hold.ts';
+import { checkDependencies } from '../depends-on/plan.ts';
 import { Draft } from '../draft.ts';
 import { awaitEndOfJob, removeTasksOfJob } from '../jobs/former-job.ts';
 import type { Plan, PlanInput } from '../plan.ts';
 import { abortFailedRelease } from '../release/abort.ts';
-import { planCanary } from '../release/hold.ts';
+import { planCanary } from '../release/plan.ts';
 import { keepReplicas, retireDiscarded } from '../release/sides.ts';
 import { restartTasks, startPreparedTasks } from '../restart/restart.ts';
 import { adoptSpec } from '../update/adopt.ts';

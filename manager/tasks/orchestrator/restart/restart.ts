@@ -3,7 +3,7 @@
  * held replacements when they are due.
  */
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { explainPreparedTasks } from '../depends-on/hold.ts';
+import { explainPreparedTasks } from '../depends-on/plan.ts';
 import type { Draft } from '../draft.ts';
 import { activeTasks, compareAge, isPreparing, type Slot, type SlotKey } from '../slot.ts';
 import { endedByItself, hasEnded, mustLeave, runState } from '../task.ts';

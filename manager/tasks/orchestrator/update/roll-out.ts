@@ -2,7 +2,7 @@
 
 import { isRunning } from '#model/base/task-state';
 import { TaskState } from '#proto/gen/swarm';
-import { prepareNextRun, replacePreparedTasks } from '../depends-on/hold.ts';
+import { prepareNextRun, replacePreparedTasks } from '../depends-on/plan.ts';
 import { restartAfterUpdates } from '../depends-on/restart.ts';
 import type { Draft } from '../draft.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';

@@ -8,7 +8,7 @@ import {
   Takeover,
   type TakeoverOrigin,
 } from '#proto/gen/swarm';
-import { asInDocker } from './holds.ts';
+import { asInDocker } from './keeper.ts';
 import { clusterOrigin, dataOrigin, networkOrigin, nodeOrigin, origins } from './origins.ts';
 
 /** Leaves all services in Docker, and adds the record of the takeover and the origins of the objects. */

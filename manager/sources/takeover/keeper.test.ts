@@ -30,7 +30,7 @@ import {
   VolumePlace,
 } from '#proto/gen/swarm';
 import { putGroup } from './groups.ts';
-import { applyGroups, createGroupKeeper } from './holds.ts';
+import { applyGroups, createGroupKeeper } from './keeper.ts';
 
 const ports = [PortConfig.create({ targetPort: 80, publishedPort: 8080 })];
 const group = (phase: string, serviceIds: readonly string[]): TakeoverGroup =>

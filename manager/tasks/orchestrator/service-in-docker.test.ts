@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { asInDocker } from '#manager/sources/takeover/holds';
+import { asInDocker } from '#manager/sources/takeover/keeper';
 import { observedState } from '#model/base/task-state';
 import { durationOfMs } from '#model/base/time';
 import {
