@@ -11,9 +11,7 @@ interface Ban {
 }
 
 const lib = /^(lib|test\/tidy)\//;
-/** The steps of a takeover that stop containers and the Engine run in the daemon. */
-const outsideClients =
-  /^(?!services\/(cli|deploy|takeover|workflows)\/)|\/(containers\/daemon|stop-engine|\w+\.test)\.ts$|\/testing\//;
+const outsideClients = /^(?!services\/(cli|takeover|workflows)\/)|\.test\.ts$|\/testing\//;
 const nowhere = /^$/;
 
 const bans: readonly Ban[] = [

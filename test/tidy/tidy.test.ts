@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { makeSource } from './source.ts';
+import { areaOf, mayImport } from './layers.ts';
+import { makeSource, readSources } from './source.ts';
 import { tidy } from './tidy.ts';
 
+const root = join(import.meta.dirname, '..', '..');
 const head = '/** What it is for. */\n';
 
 function messages(path: string, text: string): string[] {
@@ -220,4 +223,58 @@ test('tidy: a decision by the words of a sentence → refused outside the reader
     messages('manager/health/explain/a.ts', `${head}err === '' || reason === 'full'`),
     [],
   );
+});
+
+test('layers: any two folders that have layers → at most one may import the other', () => {
+  const areas = [...new Set(readSources(root).map(({ path }) => areaOf(path)))].filter((area) =>
+    /^(model|manager|machine|services)/.test(area),
+  );
+  const mutual = areas.flatMap((a) =>
+    areas.filter((b) => a < b && mayImport(a, b) && mayImport(b, a)).map((b) => `${a} ⇄ ${b}`),
+  );
+  assert.deepEqual(mutual, ['services/daemon/api ⇄ services/shared/api-types']);
+});
+
+test('layers: an import between folders → allowed only downwards, and only with a row', () => {
+  const cases: readonly (readonly [from: string, to: string, isAllowed: boolean])[] = [
+    ['model/volumes', 'model/base', true],
+    ['model/settings/types', 'model/edge', false],
+    ['model/volumes', 'model/edge', false],
+    ['model/new', 'model/base', false],
+    ['model/checks', 'model/new', false],
+    ['model/checks', 'manager/model', false],
+    ['manager/state/store', 'manager/model/rehearsal', true],
+    ['manager/state/raft', 'manager/model', false],
+    ['services/shared/client', 'services/workflows/deploy', false],
+    ['services/workflows/upkeep', 'services/workflows/drain', true],
+    ['services/workflows/upkeep', 'services/cli/terminal', false],
+    ['services/workflows/new', 'services/workflows/deploy', false],
+    ['services/daemon/git', 'services/daemon/api/routes', true],
+    ['services/daemon/api/routes', 'services/daemon/node', false],
+    ['services/daemon', 'services/cli', false],
+    ['services/daemon/takeover', 'services/takeover', false],
+    ['services/cli/commands', 'services/workflows/deploy', true],
+    ['services/cli/doctor', 'services/daemon/node', false],
+    ['services/cli/commands', 'services/takeover/move', false],
+    ['services/new', 'lib', false],
+  ];
+  for (const [from, to, isAllowed] of cases) {
+    const found = messages(`${from}/a.ts`, `${head}import type { B } from '#${to}/b';\n`);
+    assert.equal(found.length === 0, isAllowed, `${from} imports ${to}: ${found}`);
+  }
+});
+
+test('tidy: only the manager needs a file of the model → a finding; the agent too, indirectly → none', () => {
+  const found = (agentImports: string): string =>
+    tidy([
+      makeSource('model/base/a.ts', head),
+      makeSource('model/node/b.ts', `${head}import { a } from '../base/a.ts';`),
+      makeSource('manager/c.ts', `${head}import { a } from '#model/base/a';`),
+      makeSource('agent/d.ts', head + agentImports),
+      makeSource('agent/d.test.ts', "import { a } from '#model/base/a';"),
+    ])
+      .map(({ path, message }) => `${path}: ${message}`)
+      .join();
+  assert.match(found(''), /^model.base.a.ts: only the manager uses this[^,]*$/);
+  assert.equal(found("import { b } from '#model/node/b';"), '');
 });

@@ -3,6 +3,7 @@ import { checkBans } from './bans.ts';
 import { checkCycles } from './cycles.ts';
 import { checkHostAccess, checkImports } from './imports.ts';
 import { checkLinks, type Manual } from './links.ts';
+import { checkModelUsers } from './model-users.ts';
 import { checkPatterns } from './patterns.ts';
 import { checkScripts } from './scripts.ts';
 import { checkSize } from './sizes.ts';
@@ -22,6 +23,7 @@ export function tidy(sources: readonly Source[], manual?: Manual): Finding[] {
     ]),
     ...checkCycles(sources),
     ...checkHostAccess(sources),
+    ...checkModelUsers(sources),
     ...(manual === undefined ? [] : [...checkLinks(manual), ...checkVersions(manual)]),
   ];
 }
