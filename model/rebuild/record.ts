@@ -29,7 +29,7 @@ export function isRehearsal(view: ResourceLookup): boolean {
   return rebuildIn(view)?.isRehearsal === true;
 }
 
-/** Whether the swarm must not act on the world: `rehearsal/` says what that closes. */
+/** Whether the swarm must not act on the world: `manager/model/rehearsal/` says what that closes. */
 export function isRestricted(view: ResourceLookup): boolean {
   const rebuild = rebuildIn(view);
   return rebuild !== undefined && (rebuild.isRehearsal || rebuild.phase !== RebuildPhase.FINISHED);
