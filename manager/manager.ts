@@ -69,6 +69,7 @@ import type { SpareGrant } from './tasks/images/access.ts';
 import { ImageDirectory } from './tasks/images/directory.ts';
 import { BlobTransfers } from './tasks/images/transfers.ts';
 import { previewMoves } from './tasks/scheduler/rebalance/preview.ts';
+import { heirAtStop } from './traffic/fitness/successor.ts';
 import { sharedTablesService } from './traffic/network-tables/shared-encoding.ts';
 
 type NodeImages = Pick<Client<typeof AgentService>, 'findImage' | 'readImage'>;
@@ -203,7 +204,8 @@ export class Manager {
   /** Transfers leadership if this manager has it, then stops. */
   async stop(): Promise<void> {
     if (this.raft.status().isLeader) {
-      await this.raft.transferLeadership().catch((error: unknown) => {
+      const heir = heirAtStop(this.store.view, this.raft.status());
+      await this.raft.transferLeadership(heir?.raftId).catch((error: unknown) => {
         this.#deps.log.info('leadership transfer failed', { reason: explain(error) });
       });
     }

@@ -12,6 +12,7 @@ import {
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
+import { heirAtStop } from './successor.ts';
 import { Scene } from './testing/scene.ts';
 
 const stalled = { conditions: [nodeCondition({ type: 'disk-stalled' })] };
@@ -193,4 +194,26 @@ test('lead: Raft reaches one manager that has no session → handed to that one,
   assert.deepEqual(scene.successors, []);
   await scene.after(10);
   assert.deepEqual(scene.successors, ['c']);
+});
+
+test('lead: a manager is too old → its faster disk does not count', async (t) => {
+  const scene = await Scene.start(t);
+  scene.isOutrun = true;
+  await scene.describe('b', { level: oldestLevel - 1 });
+  await scene.describe('a', { conditions: [nodeCondition({ type: 'disk-slow' })] });
+  await scene.after(3);
+  assert.deepEqual(scene.successors, ['c']);
+});
+
+test('lead: the leader stops → a manager that is too old gets it only if no other can', async (t) => {
+  const scene = await Scene.start(t);
+  const voter = { address: '', learner: false, reachable: true };
+  const members = [...'abc'].map((nodeId, raftId) => ({ ...voter, nodeId, raftId }));
+  const status = { raftId: 0, members, commit: 0, isOutrun: false };
+  const heirs = [heirAtStop(scene.store.view, status)?.nodeId];
+  for (const id of 'bc') {
+    await scene.describe(id, { level: oldestLevel - 1 });
+    heirs.push(heirAtStop(scene.store.view, status)?.nodeId);
+  }
+  assert.deepEqual(heirs, [undefined, 'c', undefined]);
 });

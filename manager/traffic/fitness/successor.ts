@@ -22,6 +22,15 @@ const isReady = (node: Node | undefined): boolean => node?.status?.state === Nod
 /** A manager that is too old has no session because the leader refuses it, and must not lead. */
 const isUndialled = (node: Node | undefined): boolean => !isReady(node) && !isTooOld(node);
 
+/** The heir of a leader that stops. Undefined unless Raft might choose a manager that is too old. */
+export function heirAtStop(view: ReadTx, { raftId, members }: Status): MemberStatus | undefined {
+  const current = members.filter(({ nodeId }) => !isTooOld(view.node.get(nodeId)));
+  if (current.length === members.length) return undefined;
+  return current
+    .filter((member) => member.raftId !== raftId && member.reachable && !member.learner)
+    .sort((a, b) => (b.matchIndex ?? 0) - (a.matchIndex ?? 0))[0];
+}
+
 export function leadsWithSlowDisk(view: ReadTx, status: Status): boolean {
   return hasSlowDisk(view.node.get(ownIdOf(status))?.description?.conditions);
 }
