@@ -16,6 +16,7 @@ import { alone, context, description, first } from './testing/sessions.ts';
 interface Machine {
   readonly address: string;
   readonly bootId: string;
+  readonly isTooOld?: boolean;
 }
 
 const original: Machine = { address: '10.0.0.1', bootId: 'original' };
@@ -63,7 +64,8 @@ class Swarm {
   /** Returns `session`, or the leader's verdict: `suspected` or `certain`. */
   async register(machine: Machine): Promise<string | undefined> {
     const { bootId } = machine;
-    const request = SessionRequest.create({ description: { ...description, bootId } });
+    const version = machine.isTooOld === true && { level: 0, networkTables: true };
+    const request = SessionRequest.create({ description: { ...description, ...version, bootId } });
     const { session = assert.fail() } = this.dispatcher.handlers;
     try {
       const { value } = await first(session(request, this.contextOf(machine)));
@@ -194,4 +196,19 @@ describe('dispatcher: two machines with one identity', () => {
     swarm.elect();
     assert.equal(await swarm.register({ address: '10.0.0.8', bootId: '' }), 'session');
   });
+});
+
+test('dispatcher: a node that is too old reboots with a new address → admitted once the old one is silent', async () => {
+  const swarm = await Swarm.with(original);
+  const [old, rebooted] = [{ ...original, isTooOld: true }, clone];
+  for (let round = 0; round < 3; round++) {
+    assert.equal(await swarm.register(old), undefined);
+    await swarm.clock.advanceAsync(cloneSilenceMs - 1_000);
+    assert.equal(await swarm.register(rebooted), 'suspected');
+  }
+  swarm.elect();
+  await swarm.clock.advanceAsync(cloneSilenceMs - 1_000);
+  assert.equal(await swarm.register(rebooted), 'suspected');
+  await swarm.clock.advanceAsync(1_000);
+  assert.equal(await swarm.register(rebooted), 'session');
 });

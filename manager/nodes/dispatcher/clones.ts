@@ -7,9 +7,11 @@ import { ShoalError } from '#lib/errors';
 import type { Peer } from '#lib/rpc/types';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { deepEqual } from '#model/base/equal';
+import { isTooOld } from '#model/levels/nodes';
 import { cloneRefusal, suspectRefusal } from '#model/node/clones';
 import { type Node, NodeStatusState, type SessionRequest } from '#proto/gen/swarm';
 import { cloneSilenceMs, clonesStoredMax } from './limits.ts';
+import { isRefused } from './node-writes.ts';
 import type { Session } from './session.ts';
 
 /** The first heartbeat may have been under way. A node sends the second only after the answer. */
@@ -44,6 +46,9 @@ export class Clones {
   readonly #options: ClonesOptions;
   /** By node and address. */
   readonly #rivals = new Map<string, Map<string, Rival>>();
+  /** When each node that is too old last asked for a session. Such a node never goes down. */
+  readonly #askedMs = new Map<string, number>();
+  #startMs = 0;
 
   constructor(options: ClonesOptions) {
     this.#options = options;
@@ -51,6 +56,7 @@ export class Clones {
 
   /** Takes over the clones that former leaders have found. */
   start(view: ReadTx, nowMs: number): void {
+    this.#startMs = nowMs;
     for (const { id, cloneAddrs } of view.node.all()) {
       for (const address of cloneAddrs) this.report({ nodeId: id, address }, nowMs);
     }
@@ -67,7 +73,8 @@ export class Clones {
     const bootId = request.description?.bootId ?? '';
     const found = this.#rivals.get(node.id)?.get(address);
     const before = found?.bootId === bootId ? found : undefined;
-    if (!this.#isTaken(node, claim, before?.isClone === true)) {
+    if (!this.#isTaken(node, claim, before?.isClone === true, nowMs)) {
+      if (isTooOld(request)) this.#askedMs.set(node.id, nowMs);
       this.#rivals.get(node.id)?.delete(address);
       return;
     }
@@ -79,7 +86,8 @@ export class Clones {
     throw (isClone ? cloneRefusal : suspectRefusal)(node.id, node.status?.addr ?? '', address);
   }
 
-  #isTaken(node: Node, { request, address, session, isAlive }: Claim, isClone: boolean): boolean {
+  #isTaken(node: Node, claim: Claim, isClone: boolean, nowMs: number): boolean {
+    const { request, address, session, isAlive } = claim;
     if (request.sessionId === session?.id) return false;
     const bootId = request.description?.bootId ?? '';
     const own = node.id === this.#options.nodeId ? (this.#options.bootId ?? '') : '';
@@ -90,7 +98,8 @@ export class Clones {
     if (isClone) return true;
     // Docker Engines name no boot, and would wait after each change of address.
     if (bootId === '' || lastBootId === '') return isAlive;
-    return node.status?.state !== NodeStatusState.DOWN;
+    if (!isRefused(node)) return node.status?.state !== NodeStatusState.DOWN;
+    return nowMs - (this.#askedMs.get(node.id) ?? this.#startMs) < cloneSilenceMs;
   }
 
   /** Throws `unavailable` if the caller's last request for a session was refused. */
