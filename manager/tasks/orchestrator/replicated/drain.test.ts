@@ -7,6 +7,7 @@ import {
   Annotations,
   ContainerSpec,
   NodeSpecAvailability,
+  NodeStatus,
   NodeStatusState,
   Placement,
   RestartPolicy,
@@ -147,6 +148,18 @@ test('plain drain: the other nodes have not met the new leader yet → the task 
   await cluster.setNode('n1', { availability: DRAIN });
   await cluster.run(1_000);
   assert.equal(oldTask(cluster).departure?.isStuck, false);
+});
+
+test('careful drain: a task fits nowhere, and nodes are refused as too old → stuck, and the task runs on', async (t) => {
+  const cluster = await onFirstNode(t, pinned);
+  const status = NodeStatus.create({ state: NodeStatusState.DISCONNECTED, isRefused: true });
+  await cluster.store.update((tx) => {
+    for (const id of ['n2', 'n3']) tx.update('node', { ...must(tx.node.get(id), id), status });
+  });
+  await cluster.drainCarefully('n1');
+  await cluster.run(1_000);
+  assert.equal(oldTask(cluster).departure?.isStuck, true);
+  assert.deepEqual(containers(cluster), ['n1']);
 });
 
 test('careful drain: replacements crash at once → the task runs on, and they count as no restarts', async (t) => {

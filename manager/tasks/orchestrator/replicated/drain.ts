@@ -163,6 +163,7 @@ function troubleOf(draft: Draft, next: Task): Wait | undefined {
   const mayChange = draft.info
     .nodes()
     .filter(({ spec }) => spec?.availability === NodeSpecAvailability.ACTIVE)
+    .filter(({ status }) => status?.isRefused !== true)
     .some(({ status }) => status?.state === UNKNOWN || status?.state === DISCONNECTED);
   if (mayChange) draft.wakeAt(draft.info.nowMs + drainPollMs);
   return { problem: `its replacement cannot be placed: ${err}`, isStuck: !mayChange };
