@@ -6,6 +6,8 @@ import {
   Annotations,
   Network,
   NetworkAttachment,
+  NodeStatus,
+  NodeStatusState,
   ResourceRequirements,
   Resources,
   type Task,
@@ -183,4 +185,24 @@ test('stop-first: the update continues past a rejected task → dependants start
   await cluster.runUntil(() => cluster.running('proxy').length === 1, 20_000);
   assert.equal(cluster.service('web').updateStatus?.message, 'update completed');
   assert.deepEqual([images(cluster), newTask(cluster).desiredState], ['old', TaskState.READY]);
+});
+
+test('stop-first: the node of the old task is refused as too old → waits until it is back', async (t) => {
+  const cluster = await start(t, { replicas: 1 });
+  const { nodeId } = must(cluster.running('web')[0], 'the service runs');
+  const setStatus = (status: Partial<NodeStatus>): Promise<unknown> =>
+    cluster.store.update((tx) =>
+      tx.update('node', {
+        ...must(tx.node.get(nodeId), nodeId),
+        status: NodeStatus.create(status),
+      }),
+    );
+  await setStatus({ state: NodeStatusState.DISCONNECTED, isRefused: true });
+  await cluster.updateService('web', { image: 'new' });
+  await cluster.run(3 * stopWaitMs, 1_000);
+  assert.equal(newTask(cluster).desiredState, TaskState.READY);
+  assert.equal(cluster.tasks('web').filter(isActive).map(imageOf).sort().join(), 'new,old');
+  await setStatus({ state: NodeStatusState.READY });
+  await cluster.run(1_000);
+  assert.equal(images(cluster), 'new');
 });

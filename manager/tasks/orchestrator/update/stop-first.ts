@@ -58,9 +58,11 @@ export function stopsBefore(
   const waits = next.desiredState === TaskState.READY || observedState(next) < TaskState.ASSIGNED;
   if (waits && isStopFirst !== (next.replacement?.oldTaskId === old.id)) return [next];
   if (!isStopFirst) return [];
+  const node = draft.info.nodeOf(old.nodeId);
+  // A node that is too old would not learn of the stop, so both tasks would run.
+  if (node?.status?.isRefused === true) return [];
   // A replica must not leave its data because its node has begun to refuse tasks.
-  const isBound = hasLocalData(old, draft.service.spec);
-  if (isBound && refusalOf(draft.info.nodeOf(old.nodeId)) !== undefined) return [];
+  if (hasLocalData(old, draft.service.spec) && refusalOf(node) !== undefined) return [];
   if (mustStay(draft, slot)) return [];
   const mayStop = isPrepared(draft, slot, next) || needsAddressOf(next, old);
   return mayStop ? dirty : dirty.filter((task) => task !== old);
