@@ -10,7 +10,7 @@ const maintained = [
   'balabit/syslog-ng:4.11.0',
   'debian:13-slim',
   'mariadb:11.4',
-  'node:22-slim',
+  'node:26-slim',
   'postgres:17',
   'prom/node-exporter:v1.12.1',
   'prom/prometheus:v3.13.2',

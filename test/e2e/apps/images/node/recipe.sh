@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034
 # The base of the examples' Dockerfiles. A lab has no npm registry, so `npm install` links the
 # libraries of Debian.
-TAG=node:22-slim
+TAG=node:26-slim
 PACKAGES=(nodejs node-pg node-ws)
 CONFIG='{"Cmd": ["node"], "Env": ["PATH='$PATH_IN_IMAGE'"]}'
 
