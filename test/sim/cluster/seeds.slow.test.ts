@@ -16,6 +16,7 @@ const kept = [
   [700_783, rollouts, 'containerd restarts, so the crash of a task is reported late'],
   [700_867, rollouts, 'a release is scaled up, and down again at once'],
   [800_116, rollouts, 'a container lacks a route that its node does not need just now'],
+  [800_225, rollouts, 'a canary that scaling has added goes when the release is scaled down'],
 ] as const;
 
 const simulator = new Simulator(await bundleSimulator());

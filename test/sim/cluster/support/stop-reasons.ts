@@ -261,7 +261,9 @@ function serviceReason({ task, service: first }: KnownTask, view: ReadTx): strin
   if (service.runsInDocker) return 'its service has returned to Docker';
   if (isUpdated(first)(service)) return 'its service was updated';
   // The share of a step needs fewer canaries after the user has lowered the replicas.
-  const isCanary = task.specVersion?.index === service.release?.canarySpecVersion?.index;
+  // A canary that scaling has added has a later version than the release.
+  const isCanary =
+    (task.specVersion?.index ?? 0) >= (service.release?.canarySpecVersion?.index ?? Infinity);
   const hasFewer =
     (service.spec?.replicated?.replicas ?? 0) < (first.spec?.replicated?.replicas ?? 0);
   if (service.release?.isSideBySide && isCanary && hasFewer) return 'its release was scaled down';
