@@ -6,7 +6,7 @@ export const mutants: readonly Mutant[] = [
     name: 'the newest session of a node wins, also that of a clone',
     needs: ['clone'],
     path: 'manager/nodes/dispatcher/clones.ts',
-    search: 'if (!this.#isTaken(node, claim, before?.isClone === true)) {',
+    search: 'if (!this.#isTaken(node, claim, before?.isClone === true, nowMs)) {',
     replace: 'if (before === undefined) {',
     by: 'cluster',
   },
