@@ -72,7 +72,6 @@ test('ports: nothing listens → gets the time of a slow start', async (t) => {
 
 for (const [name, answer] of Object.entries<() => Promise<CheckTaskPortsResponse>>({
   'an unused extra port': async () => ({ ...closed, areAllClosed: false }),
-  'an old node': () => Promise.reject(new ShoalError('unimplemented', 'no such call')),
   'a node that hangs': () => new Promise(() => undefined),
 })) {
   test(`ports: ${name} → no problem, and one call`, async (t) => {

@@ -1,5 +1,4 @@
 /** Finds services whose tasks run, but listen on the target of none of their published ports. */
-import { isShoalError } from '#lib/errors';
 import type { Scope } from '#manager/health/explain/finding';
 import { type AgentOf, answerMsMax, diagnosisOf, tasksToAsk } from '#manager/health/explain/ports';
 import { isServing } from '#manager/model/release-transitions';
@@ -78,9 +77,7 @@ export class PortJudge {
     inquiry.isDue = false;
     this.#queue = this.#queue.then(async () => {
       if (this.#inquiries.get(service.id) !== inquiry) return;
-      inquiry.symptoms = await ask(id, scope, agentOf).catch((error: unknown) =>
-        isShoalError(error) && error.code === 'unimplemented' ? [] : [undecided(id)],
-      );
+      inquiry.symptoms = await ask(id, scope, agentOf).catch(() => [undecided(id)]);
       inquiry.isDue = inquiry.symptoms.length > 0;
     });
     return inquiry.symptoms;

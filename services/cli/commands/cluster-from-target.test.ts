@@ -13,6 +13,7 @@ test('cluster restore --from-target: → sends the password, and says how old th
     BackupID: '1a2b3c4d5e',
     Time,
     Warnings: ['locked'],
+    NextSteps: ['Bring the volumes back: shoal volume recover --all'],
   };
   const answers = { 'POST /shoal/v1/cluster/restore': { body } };
   const line = '--from-target /mnt --password-file - --at 1h';

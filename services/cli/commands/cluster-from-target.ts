@@ -24,13 +24,6 @@ export interface TargetFlags extends AddressFlags {
 /** The files were the data of secrets, which have this limit. */
 const fileBytesMax = 500 * 1024;
 
-/** For a daemon that does not derive them from the state. */
-const usualSteps = [
-  'Let the other machines join: shoal swarm join-token worker',
-  'Bring the volumes back: shoal volume recover --all',
-  'Remove the lost nodes: shoal node ls, shoal node rm NODE',
-];
-
 async function base64Of(context: Context, file: string): Promise<string> {
   const source = file === '-' ? context.input() : createReadStream(file);
   const bytes = await readAtMost(source, fileBytesMax);
@@ -67,7 +60,7 @@ export async function restoreFromTarget(
   flags: TargetFlags,
 ): Promise<void> {
   const restored = await postRestore(context, body, flags);
-  const { NodeID, ClusterID, BackupID, Time, Warnings, NextSteps = usualSteps } = restored;
+  const { NodeID, ClusterID, BackupID, Time, Warnings, NextSteps = [] } = restored;
   const age = ageOf(Time, context.nowMs());
   context.print(
     `Backup ${shortId(BackupID)} of cluster ${ClusterID} is from ${Time}, ${age} ago.\n`,

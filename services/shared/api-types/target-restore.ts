@@ -30,7 +30,7 @@ export interface TargetRestoredJson {
   readonly BackupID: string;
   readonly Time: string;
   readonly Warnings: readonly string[];
-  /** Absent for a rebuild, and from a daemon before version 0.6.0. */
+  /** Absent for a rebuild. */
   readonly NextSteps?: readonly string[] | undefined;
   readonly Plan?: RebuildJson | undefined;
 }
