@@ -26,7 +26,7 @@ test('cron: an expression in a time zone → its local times', () => {
   ]);
 });
 
-test('cron: a step from a start, spaces and tabs → the form of older releases, with the same times', () => {
+test('cron: a step from a start, spaces and tabs → the form that every cron reads, with the same times', () => {
   const cases = [
     ['0/15 * * * *', '0-59/15 * * * *'],
     [' 1,5/15\t2/6 3/10 jan/3 * \n', '1,5-59/15 2-23/6 3-31/10 jan-DEC/3 *'],

@@ -9,7 +9,7 @@ const own = { oldest: 2, newest: 3 };
 
 test('protocol: a version in common → accepted; too old or too new → says what to upgrade', () => {
   for (const header of ['1-2', '2-2', '3-9']) assert.equal(protocolRefusal(header, own), undefined);
-  assert.equal(protocolRefusal(undefined), undefined, 'version 0.1.0 sends none');
+  assert.equal(protocolRefusal(undefined), undefined, 'a Docker Engine sends none');
   for (const header of [undefined, '1-1']) {
     assert.match(protocolRefusal(header, own)?.message ?? '', /too old .* Upgrade shoald$/);
   }

@@ -12,7 +12,7 @@ import { Dispatcher } from './dispatcher.ts';
 import { cloneSilenceMs } from './limits.ts';
 import { alone, context, description, first } from './testing/sessions.ts';
 
-/** A machine with the certificate of a node. An older agent has no boot id. */
+/** A machine with the certificate of a node. A Docker Engine has no boot id. */
 interface Machine {
   readonly address: string;
   readonly bootId: string;
@@ -173,7 +173,7 @@ describe('dispatcher: two machines with one identity', () => {
     assert.equal(await swarm.register({ ...original, address: '127.0.0.1' }), 'session');
   });
 
-  test('older agents: a clone that was found → refused also by a new leader, with the node down', async () => {
+  test('Docker Engines: a clone that was found → refused also by a new leader, with the node down', async () => {
     const [old, oldClone] = [
       { ...original, bootId: '' },
       { ...clone, bootId: '' },
@@ -189,7 +189,7 @@ describe('dispatcher: two machines with one identity', () => {
     assert.equal(await swarm.register(oldClone), 'certain');
   });
 
-  test('older agents: a new address → a session before the node is down', async () => {
+  test('Docker Engines: a new address → a session before the node is down', async () => {
     const swarm = await Swarm.with({ ...original, bootId: '' });
     await swarm.clock.advanceAsync(2_000);
     assert.equal(await swarm.register({ address: '10.0.0.9', bootId: '' }), 'session');

@@ -105,5 +105,9 @@ test('resume: a new leader → no rows for a current node, few for one behind, a
     for (const length of [0, 5, 24, 8_192]) {
       assert.equal(await rowsFor(behind, { digests: { a: new Uint8Array(length) } }), 204);
     }
-    assert.equal(await rowsFor(behind, { digests: {} }), 204, 'an older node sends no digests');
+    assert.equal(
+      await rowsFor(behind, { digests: {} }),
+      204,
+      'a node without tables sends no digests',
+    );
   }));

@@ -224,7 +224,7 @@ test('tables: a route waits behind a fallback → no row and no key until it mov
   });
 });
 
-test('tables: a route with users → closed until it has digests, and hidden from older nodes', async () => {
+test('tables: a route with users → closed until it has digests, and its port has another key', async () => {
   await withCluster(async (bench) => {
     const agent = await openAgent(bench, 'n3');
     const labels = { 'shoal.route': 'a.test' };

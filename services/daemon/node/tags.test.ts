@@ -38,7 +38,7 @@ test('tag: taken from a worker, newer on a worker, or a manager is silent → a 
   assert.match(await warnings(), /node m2 did not answer/);
 });
 
-test('tag: an older node is in the cluster → no digest, but the others still copy', async () => {
+test('tag: a Docker Engine is in the cluster → no digest, but the others still copy', async () => {
   const world = new ImageWorld();
   (await world.addNode('m1')).seed('app:1', 'layer');
   (await world.addNode('w1', { copiesImages: false })).find = () => assert.fail('it is asked');

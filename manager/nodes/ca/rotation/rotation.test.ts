@@ -190,7 +190,7 @@ describe('root rotation: plan', () => {
     );
   });
 
-  test('nodes of older versions, many rounds → each certificate is checked once', () => {
+  test('unreported certificates, many rounds → each certificate is checked once', () => {
     let checks = 0;
     const check = new IssuerCheck((...args) => {
       checks++;

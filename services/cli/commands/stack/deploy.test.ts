@@ -77,7 +77,7 @@ describe('stack deploy', () => {
     assert.deepEqual([removed.code, removed.err], [0, '']);
   });
 
-  test('a schedule with a step from a start → stored as older leaders read it, and then unchanged', async () => {
+  test('a schedule with a step from a start → stored as a range, and then unchanged', async () => {
     const labels = 'labels: {shoal.schedule: " 5/15 * * * * "}';
     await write('compose.yml', compose.replace('replicas: 3', labels));
     await deploy();

@@ -206,7 +206,7 @@ test('no node meets a constraint → names it and the nodes', async () => {
   assert.doesNotMatch(err, /unrelated/);
 });
 
-test('nothing listens on a published port → a warning and exit 0; an older daemon → silence', async () => {
+test('nothing listens on a published port → a warning and exit 0; no explanation → silence', async () => {
   const Spec = { ...spec, EndpointSpec: { Ports: [{ TargetPort: 80 }] } };
   const run = (more: Answers): Promise<Outcome> =>
     create(answersOf({ ...service, Spec }, [task('running')], more), '-q', '--wait-timeout=9s');
@@ -214,8 +214,8 @@ test('nothing listens on a published port → a warning and exit 0; an older dae
   assert.deepEqual([warned.code, warned.err], [0, 'warning: s_web.1 on w1: nothing listens\n']);
   const unknown = await run(explaining('port', 'it is unknown'));
   assert.deepEqual([unknown.code, unknown.err], [0, 'warning: s_web.1 on w1: it is unknown\n']);
-  const older = await run({});
-  assert.deepEqual([older.code, older.err], [0, '']);
+  const unexplained = await run({});
+  assert.deepEqual([unexplained.code, unexplained.err], [0, '']);
 });
 
 test('a release waits for a job that has failed → a failure with the output of the job', async () => {
