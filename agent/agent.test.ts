@@ -235,7 +235,8 @@ test('agent: stopped before its start → the saved tables stay', () =>
     await stop(bench, await bench.agent([]));
     const agent = await bench.agent([]);
     await bench.finish(agent.start());
-    assert.deepEqual(agent.tables.tables(), [overlay]);
+    // The file omits the fields that are not set.
+    assert.deepEqual(agent.tables.tables(), [JSON.parse(JSON.stringify(overlay))]);
     await stop(bench, agent);
   }));
 

@@ -4,8 +4,7 @@ import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { conditionsOf } from '#model/node/conditions';
-import { messagesOf } from '#model/reasons/lacks';
+import { conditionsOf, describeLacks } from '#model/node/conditions';
 import { createNode, createNodeCondition, createNodeDescription } from '#proto/gen/swarm';
 import { probeBareNode } from '../network/probe/testing/probed-node.ts';
 import { judgeFilling } from './disk-state.ts';
@@ -211,8 +210,8 @@ test('conditions: very many → the list is cut, but keeps those that refuse tas
 });
 
 test('conditions: every sentence of the network probe → a summary of its own words', async () => {
-  const lacks = messagesOf((await probeBareNode()).lacks);
-  const node = createNode({ description: createNodeDescription({ lacks }) });
+  const { lacks } = await probeBareNode();
+  const node = createNode({ description: createNodeDescription(describeLacks(lacks)) });
   const all = conditionsOf(node, () => true);
   assert.equal(all.length, lacks.length);
   for (const { summary } of all) assert.doesNotMatch(summary, /^Without/);
