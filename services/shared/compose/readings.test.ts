@@ -44,7 +44,7 @@ describe('variables', () => {
     [
       '${COMPOSE_PROJECT_NAME}_x',
       's_x',
-      /has the project's name .* docker stack and Shoal 0\.2\.0/,
+      /has the project's name .* docker stack leaves it empty/,
     ],
     ['$${COMPOSE_PROJECT_NAME}', '${COMPOSE_PROJECT_NAME}', silent],
     ['${NONE:-$HOME/data}', '$HOME/data', /has \$HOME in a default\. .* write \$\{HOME\}/],
