@@ -41,11 +41,7 @@ describe('variables', () => {
     ['${SET:+{{.Node.ID}}}|${NONE:+{"a":1}}', '{{.Node.ID}}|', silent],
     ['${NONE:-${HOME}/data}', '/home/me/data', silent],
     ['${NONE:-{"a":1}}', '{"a":1}', silent],
-    [
-      '${COMPOSE_PROJECT_NAME}_x',
-      's_x',
-      /has the project's name .* docker stack leaves it empty/,
-    ],
+    ['${COMPOSE_PROJECT_NAME}_x', 's_x', /has the project's name .* docker stack leaves it empty/],
     ['$${COMPOSE_PROJECT_NAME}', '${COMPOSE_PROJECT_NAME}', silent],
     ['${NONE:-$HOME/data}', '$HOME/data', /has \$HOME in a default\. .* write \$\{HOME\}/],
     ['${NONE:-$${X}}', '$${X}', /has dollar signs in a default\. Shoal and docker stack keep/],
