@@ -58,7 +58,7 @@ describe('Debian package', () => {
   test('metadata: without Node.js → for all architectures, depends on what a node runs', () => {
     const control = read('DEBIAN/control');
     assert.match(control, /^Architecture: all$/m);
-    assert.match(control, /^Depends: nodejs \(>= 20\.19\), containerd \| containerd\.io, runc/m);
+    assert.match(control, /^Depends: nodejs \(>= 26\), containerd \| containerd\.io, runc/m);
     for (const name of ['nftables', 'iproute2']) {
       assert.match(control, new RegExp(`^Depends: .*\\b${name}\\b`, 'm'));
     }
