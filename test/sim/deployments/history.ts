@@ -242,7 +242,8 @@ class History {
     const allowed = [...facts, ...risks(before, after, this.#past)];
     if (before.replicas.every(({ service }) => replicasOf(after, service).length === 0))
       allowed.push(['stack-replaced']);
-    for (const finding of findings) {
+    // This model has no requests, so it cannot judge the advice about them.
+    for (const finding of findings.filter(({ Kind }) => Kind !== 'request-gap')) {
       assert.ok(
         allowed.some((fact) => tells(finding, fact)),
         `false alarm: ${finding.Text}`,
