@@ -98,13 +98,15 @@ class History {
 
   async check(): Promise<void> {
     const { site } = this;
-    // The model numbers its ids.
-    const states = site.snapshots('').map(({ id }) => id);
-    this.#good[''] = [...new Set([...this.#good[''], ...states])].sort();
     const last = must(this.#good.db.at(-1), 'there is a backup');
     assert.ok(this.#kept('db').includes(last), 'retention keeps the newest backup');
     const recorded = site.status('db').volume?.lastBackup?.id;
     this.#judge('db', await this.#restore(), recorded);
+    // The leader may have begun to save its state meanwhile, and then removes an older one.
+    await site.pass(0);
+    // The model numbers its ids.
+    const states = site.snapshots('').map(({ id }) => id);
+    this.#good[''] = [...new Set([...this.#good[''], ...states])].sort();
     const [answer, state] = await this.#chooseState();
     this.#judge('', answer, undefined);
     // For a state from before the last rebuild, the later backups are those of another copy.
