@@ -17,11 +17,13 @@ let census: Census;
 
 async function losesNothing(work: () => Promise<unknown>): Promise<void> {
   assert.deepEqual(await visitors.failuresIn(work), []);
+  // The visitors go on posting, so the query must come after this list.
+  const acknowledged = visitors.acknowledged();
   const found = await lab.cli(
     `service exec blog_db mariadb -u wordpress -p${password} -Ne`,
     'select comment_content from wordpress.wp_comments',
   );
-  assertEachOnce(visitors.acknowledged(), found.match(/post-\d+/g) ?? []);
+  assertEachOnce(acknowledged, found.match(/post-\d+/g) ?? []);
   assert.deepEqual(census.most, { blog_db: 1, blog_wordpress: 1 });
 }
 
