@@ -104,7 +104,7 @@ export class HttpClient {
       headersTimeout: call.answerMsMax ?? null,
       bodyTimeout: call.pauseMsMax ?? null,
     });
-    // The error of a body that nobody reads would end the process. A reader still gets it.
+    // The error of an unread body would end the process. A reader still gets it.
     body.on('error', () => undefined);
     const fields = Object.entries(headers).map(([name, value]) => [
       name,

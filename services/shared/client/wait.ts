@@ -9,7 +9,7 @@ export interface Time {
   sleep(ms: number, signal: AbortSignal): Promise<void>;
 }
 
-/** Measures on the clock that never jumps, so `nowMs` is no date. */
+/** Measures on the clock that never jumps, so `nowMs` is not a date. */
 export function timeOf(clock: Clock): Time {
   return { nowMs: () => clock.monotonic(), sleep: (ms, signal) => pause(clock, ms, signal) };
 }

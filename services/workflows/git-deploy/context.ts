@@ -1,4 +1,4 @@
-/** The context of a deployment that nobody watches or interrupts. Its output goes to its journal. */
+/** The context of a deployment without a user at a terminal. Its output goes to its journal. */
 import { pause, systemClock } from '#lib/clock';
 import { Client } from '#services/shared/client/client';
 import type { WorkflowContext } from '#services/workflows/context/context';
