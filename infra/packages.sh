@@ -19,7 +19,7 @@ packages_required() {
 packages_optional() {
   printf '%s\n' 'wg:encrypted networks:wireguard-tools' 'haproxy:routes:haproxy' \
     'keepalived:a floating address:keepalived' 'restic:backups:restic' \
-    'rsync:moves and backups of volumes:rsync'
+    'rsync:moves and backups of volumes:rsync' 'crun:faster starts of containers:crun'
 }
 
 # What a node uses; infra/debian/control names the same packages.

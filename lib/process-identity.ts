@@ -3,7 +3,7 @@
  * the start time and the boot id.
  */
 
-import { readdirSync } from 'node:fs';
+import { readdirSync, readlinkSync } from 'node:fs';
 import { access, constants, readFile, readlink } from 'node:fs/promises';
 import type { Disk } from './disk/disk.ts';
 import { writeDurable } from './disk/durable.ts';
@@ -88,6 +88,21 @@ export async function isProgramReplaced(pid: number): Promise<boolean> {
     if (path === undefined) return false;
     await access(path, constants.X_OK);
     return true;
+  } catch (error) {
+    if (hasCode(error, 'ENOENT', 'EACCES', 'ESRCH')) return false;
+    throw error;
+  }
+}
+
+/** Returns 0 if the process has ended. */
+export function parentOf(pid: number): number {
+  return Number(fieldsOf(readKernelFile(`/proc/${pid}/stat`))[1] ?? 0);
+}
+
+/** Whether the process runs, and its executable was neither deleted nor replaced. */
+export function runsInstalledProgram(pid: number): boolean {
+  try {
+    return !readlinkSync(`/proc/${pid}/exe`).endsWith(' (deleted)');
   } catch (error) {
     if (hasCode(error, 'ENOENT', 'EACCES', 'ESRCH')) return false;
     throw error;

@@ -14,7 +14,7 @@ system_packages() {
   printf '%s\n' docker.io docker-cli libstdc++6 libatomic1 netbase curl busybox-static wireguard-go \
     conntrack sqlite3 fuse3 attr acl openssh-client openssh-server faketime docker-registry
   case $1 in
-    debian13) printf '%s\n' crun libwasmedge0 wabt ;;
+    debian13) printf '%s\n' libwasmedge0 wabt ;;
     debian-testing) printf '%s\n' docker-buildx iptables rust-coreutils sudo-rs ;;
   esac
 }

@@ -26,6 +26,7 @@ const iptables = optional('iptables', "read other firewalls, and change Docker's
 
 export const programs = {
   containerd: required('containerd', 'run containers'),
+  'containerd-shim-runc-v2': required('containerd', 'run containers'),
   runc: required('runc', 'run containers'),
   ip: required('iproute2', "remove Docker's interfaces"),
   nft: required('nftables', 'set up networks'),
@@ -39,6 +40,8 @@ export const programs = {
   git: recommended('git', 'build or deploy from a repository'),
   buildah: recommended('buildah', 'build images'),
   netavark: recommended('netavark', 'run buildah 1.35 or newer'),
+  // Also stands for the other runtimes, which the node's settings name.
+  crun: recommended('crun', 'start containers faster, and run WebAssembly'),
   haproxy: recommended('haproxy', 'serve routes'),
   igzip: recommended('isal', 'unpack images faster'),
   keepalived: recommended('keepalived', 'hold a floating address on a LAN'),
@@ -46,8 +49,6 @@ export const programs = {
   rsync: recommended('rsync', 'move volumes, or copy them for a backup'),
   wg: recommended('wireguard-tools', 'encrypt traffic between nodes'),
 
-  // Also stands for the other runtimes, which the node's settings name.
-  crun: optional('crun', 'run containers with crun, and WebAssembly'),
   ctr: optional('containerd', 'thaw containers if the daemon fails'),
   bzip2: optional('bzip2', 'unpack archives'),
   xz: optional('xz-utils', 'unpack archives'),
@@ -116,6 +117,7 @@ export const programs = {
   node: base('nodejs', "run Shoal's own programs"),
   perl: base('perl-base', "enter the builds' sandbox without pivot_root"),
   prlimit: base('util-linux', 'limit the memory of git'),
+  readlink: base('coreutils', "find containerd's shim"),
   realpath: base('coreutils', 'resolve the paths of plugins'),
   rm: base('coreutils', 'remove deep directory trees'),
   rmdir: base('coreutils', 'remove mount points'),

@@ -13,6 +13,7 @@ import { explain, ShoalError, unlessCode } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { mustRun } from '#lib/process/run';
 import { type Environment, smallJob } from '#lib/process/start';
+import { parentOf, runsInstalledProgram } from '#lib/process-identity';
 import type { Random } from '#lib/random';
 import { createNamespace } from '#proto/gen/containerd/namespaces';
 import type { NodeConditions } from '../conditions/node-conditions.ts';
@@ -45,7 +46,7 @@ import { LogCollector, watchFolder } from '../logs/log-collector.ts';
 import { RemovedLogs } from '../logs/removed-logs.ts';
 import { readCdiCatalog } from '../oci/cdi.ts';
 import { cdiDirectories } from '../runtime/access.ts';
-import { plainRuntimeSettings, type RuntimeSettings } from '../runtime/oci-runtimes.ts';
+import { noRuntimeSettings, type RuntimeSettings } from '../runtime/oci-runtimes.ts';
 import type { Containers, Runtime, RuntimeEvent, RuntimeFeatures } from '../runtime/types.ts';
 import { loadWithParser } from './apparmor.ts';
 import { ContainerdContainers } from './containers/containers.ts';
@@ -57,7 +58,9 @@ import { type NodeProbe, probeNode } from './probe.ts';
 import type { NodeRuntimes } from './runtimes/node-runtimes.ts';
 import { openRuntimes } from './runtimes/open.ts';
 import { findShims, type Shim } from './shims/find-shims.ts';
+import { Launcher } from './shims/launcher.ts';
 import { ShimExits } from './shims/shim-exits.ts';
+import { ShimGroups } from './shims/shim-groups.ts';
 
 /** Enough for the exit and the restart of every container of a node. */
 const earlyEventsMax = 10_000;
@@ -67,6 +70,7 @@ const versionWaitMsMax = 5_000;
 export const namespace = 'shoal';
 /** Plugins have their own, so that they count neither as containers nor as images. */
 const pluginNamespace = 'shoal-plugins';
+const scriptsIn = (dataRoot: string): string => join(dataRoot, 'runtimes');
 const mountFolderIn = (execRoot: string): string => join(execRoot, 'image-mounts');
 
 export interface ContainerdRuntimeOptions {
@@ -113,6 +117,7 @@ interface OpenedDeps extends ContainerdRuntimeDeps, NodeProbe {
   readonly connection: Connection;
   readonly socketPath: string;
   readonly shims: ShimExits;
+  readonly shimGroups: ShimGroups;
   readonly daemon: PrivateContainerd | undefined;
   readonly snapshotter: string;
   readonly platform: Platform;
@@ -141,24 +146,19 @@ export class ContainerdRuntime implements Runtime {
   readonly #deps: OpenedDeps;
   readonly #listeners = new Set<(event: RuntimeEvent) => void>();
   #pluginConnection: Connection | undefined;
-  #loops: readonly (Promise<void> | undefined)[] = [];
+  #loops: readonly (Promise<unknown> | undefined)[] = [];
   /** Undefined once they were taken. */
   #earlyEvents: RuntimeEvent[] | undefined = [];
 
   private constructor(options: ContainerdRuntimeOptions, deps: OpenedDeps) {
-    const {
-      dataRoot,
-      execRoot,
-      cgroupParent = '/shoal',
-      runtimes = plainRuntimeSettings,
-    } = options;
+    const { dataRoot, execRoot, cgroupParent = '/shoal', runtimes = noRuntimeSettings } = options;
     const { snapshotter, platform, info, warnings } = deps;
     const { signal } = deps.stopping;
     this.#deps = deps;
     this.daemon = deps.daemon;
     this.features = { ...info, hasAppArmor: info.appArmorProfile !== undefined, warnings };
     const searchPath = deps.environment?.PATH ?? '/usr/local/bin:/usr/bin';
-    const trialPlace = { folder: join(dataRoot, 'runtimes'), cgroupParent, info };
+    const trialPlace = { folder: scriptsIn(dataRoot), cgroupParent, info };
     this.ociRuntimes = openRuntimes(runtimes, trialPlace, { ...deps, searchPath });
 
     const registries = registrySettings(options.registries);
@@ -246,7 +246,8 @@ export class ContainerdRuntime implements Runtime {
       for (const warning of node.warnings) deps.logger.warn(warning);
       await mkdir(mountFolderIn(options.execRoot), { recursive: true, mode: 0o700 });
       const opened = { connection, socketPath, shims, daemon, snapshotter, platform, stopping };
-      const runtime = new ContainerdRuntime(options, { ...deps, ...node, ...opened });
+      const shimGroups = openShimGroups(options, deps);
+      const runtime = new ContainerdRuntime(options, { ...deps, ...node, ...opened, shimGroups });
       await runtime.#start(isWaiting);
       return runtime;
     } catch (error) {
@@ -279,7 +280,8 @@ export class ContainerdRuntime implements Runtime {
       },
     });
     void this.ociRuntimes.look();
-    this.#loops = [copyingLogs, feed.run(signal), this.daemon?.supervise(signal)];
+    const installing = this.#deps.shimGroups.prepare();
+    this.#loops = [installing, copyingLogs, feed.run(signal), this.daemon?.supervise(signal)];
   }
 
   #connectPlugins(): Connection {
@@ -354,6 +356,15 @@ async function ensureDaemon(
     logger.error('containerd cannot start yet', { reason: explain(error) });
     return snapshotter;
   }
+}
+
+function openShimGroups(
+  { dataRoot, execRoot }: ContainerdRuntimeOptions,
+  deps: ContainerdRuntimeDeps,
+): ShimGroups {
+  const answers = join(execRoot, 'shim-answers');
+  const launcher = new Launcher({ scripts: scriptsIn(dataRoot), answers, namespace });
+  return new ShimGroups({ ...deps, launcher, parentOf, runsInstalledProgram });
 }
 
 const journalSocket = '/run/systemd/journal/socket';

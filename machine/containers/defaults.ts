@@ -9,7 +9,7 @@ import type { GenericResource } from '#proto/gen/swarm';
 import { builtInNetworkDefaults, type NetworkDefaults } from '../network/defaults.ts';
 import type { ContainerDns } from '../network/resolver/resolv-conf.ts';
 import type { NodeAccess } from '../runtime/access.ts';
-import { plainRuntimeSettings, type RuntimeSettings } from '../runtime/oci-runtimes.ts';
+import { noRuntimeSettings, type RuntimeSettings } from '../runtime/oci-runtimes.ts';
 import type { Ulimit } from '../runtime/types.ts';
 
 /** A log driver and its options, as a user writes them. */
@@ -54,7 +54,7 @@ export const builtInDefaults: NodeDefaults = {
   seccomp: { name: 'builtin', profile: 'default' },
   stopTimeoutSeconds: undefined,
   genericResources: [],
-  runtimes: plainRuntimeSettings,
+  runtimes: noRuntimeSettings,
 };
 
 export interface DefaultsDeps {

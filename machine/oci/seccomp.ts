@@ -1,11 +1,17 @@
 /**
  * The system call filter of a container. By default it allows the calls in `syscalls.ts`, including
- * those for the container's capabilities. All others fail with EPERM.
+ * those for the container's capabilities. The others that the file names fail with EPERM. Unknown
+ * calls fail with ENOSYS, so that a newer C library falls back to older ones under every runtime.
  */
 import { ShoalError } from '#lib/errors';
 import type { HostCapabilities } from './host-capabilities.ts';
-import type { OciSeccomp, OciSyscallRule } from './oci.ts';
-import { baseSyscalls, syscallsByArchitecture, syscallsByCapability } from './syscalls.ts';
+import type { OciSeccomp, OciSyscallArgument, OciSyscallRule } from './oci.ts';
+import {
+  baseSyscalls,
+  forbiddenSyscalls,
+  syscallsByArchitecture,
+  syscallsByCapability,
+} from './syscalls.ts';
 
 /**
  * By architecture of the node: the architectures whose programs its kernel runs. A program of an
@@ -26,26 +32,32 @@ const allow = 'SCMP_ACT_ALLOW';
 const refuse = 'SCMP_ACT_ERRNO';
 const eperm = 1;
 const enosys = 38;
-/** All CLONE_NEW* bits of clone(2): mount, uts, ipc, user, pid, network, cgroup namespaces. */
-const cloneNamespaceFlags = 0x7e020000;
+/** The CLONE_NEW* bits of clone(2): mount, cgroup, uts, ipc, user, pid and network namespaces. */
+const cloneNamespaceFlags = [17, 25, 26, 27, 28, 29, 30].map((bit) => 1 << bit);
 const afAlg = 38;
 const afVsock = 40;
 /** The Linux, BSD and UNAME26 personalities, and the value that only queries. */
 const personalities = [0x0, 0x0008, 0x20000, 0x20008, 0xffffffff];
+/** Turns off the randomization of addresses. Debuggers ask for it, and report the error. */
+const addressNoRandomize = 0x40000;
 
-function conditionalRules(architecture: string): OciSyscallRule[] {
+function refusedIf(name: string, argument: OciSyscallArgument): OciSyscallRule {
+  return { names: [name], action: refuse, errnoRet: eperm, args: [argument] };
+}
+
+/**
+ * Allows clone without new namespaces. A filter cannot read the flags of clone3 behind their
+ * pointer, so that call fails with ENOSYS, and the C library uses clone.
+ */
+function cloneRules(architecture: string): OciSyscallRule[] {
   // s390x swaps the first two arguments of clone.
-  const flagsIndex = architecture === 's390x' ? 1 : 0;
+  const masked = { index: architecture === 's390x' ? 1 : 0, op: 'SCMP_CMP_MASKED_EQ' };
+  const all = cloneNamespaceFlags.reduce((sum, flag) => sum | flag);
   return [
-    {
-      names: ['clone'],
-      action: allow,
-      args: [
-        { index: flagsIndex, value: cloneNamespaceFlags, valueTwo: 0, op: 'SCMP_CMP_MASKED_EQ' },
-      ],
-    },
-    // A filter cannot read the flags behind a pointer. After ENOSYS, the C library uses clone.
-    { names: ['clone3'], action: refuse, errnoRet: enosys },
+    { names: ['clone'], action: allow, args: [{ ...masked, value: all, valueTwo: 0 }] },
+    ...cloneNamespaceFlags.map((value) =>
+      refusedIf('clone', { ...masked, value, valueTwo: value }),
+    ),
   ];
 }
 
@@ -66,22 +78,35 @@ const personalityRules: readonly OciSyscallRule[] = personalities.map((value) =>
   args: [{ index: 0, value, op: 'SCMP_CMP_EQ' }],
 }));
 
+const refusedArguments: readonly OciSyscallRule[] = [
+  refusedIf('socket', { index: 0, value: afAlg, op: 'SCMP_CMP_EQ' }),
+  refusedIf('socket', { index: 0, value: afVsock, op: 'SCMP_CMP_EQ' }),
+  refusedIf('personality', { index: 0, value: addressNoRandomize, op: 'SCMP_CMP_EQ' }),
+];
+
+/** `cloneRules` decide about the two calls that create processes. */
+const privilegedSyscalls = new Set(
+  [...forbiddenSyscalls, ...Object.values(syscallsByCapability).flat()].filter(
+    (name) => name !== 'clone' && name !== 'clone3',
+  ),
+);
+
 function renderDefault(architecture: string, capabilities: readonly string[]): OciSeccomp {
   const byCapability = capabilities.flatMap((name) => syscallsByCapability[name] ?? []);
   const byArchitecture = syscallsByArchitecture[architecture] ?? [];
   const known = architectures[architecture];
+  const allowed = new Set([...baseSyscalls, ...byArchitecture, ...byCapability]);
   return {
     defaultAction: refuse,
-    defaultErrnoRet: eperm,
+    defaultErrnoRet: enosys,
     ...(known === undefined ? {} : { architectures: known }),
     syscalls: [
-      {
-        names: [...new Set([...baseSyscalls, ...byArchitecture, ...byCapability])],
-        action: allow,
-      },
+      { names: [...allowed], action: allow },
+      { names: [...privilegedSyscalls.difference(allowed)], action: refuse, errnoRet: eperm },
       ...socketRules,
       ...personalityRules,
-      ...(capabilities.includes('CAP_SYS_ADMIN') ? [] : conditionalRules(architecture)),
+      ...refusedArguments,
+      ...(capabilities.includes('CAP_SYS_ADMIN') ? [] : cloneRules(architecture)),
     ],
   };
 }
@@ -146,6 +171,11 @@ export function parseProfile(text: string): Profile {
   return { ...profile, defaultAction: profile.defaultAction, syscalls: profile.syscalls };
 }
 
+/** Whether it is the JSON of a user's profile. */
+export function isOwnProfile(profile: string): boolean {
+  return !['', 'default', 'unconfined'].includes(profile);
+}
+
 /**
  * `profile` is `default`, `unconfined` or the JSON of a profile. Returns undefined for no filter.
  */
@@ -155,7 +185,7 @@ export function renderSeccomp(
   info: HostCapabilities,
 ): OciSeccomp | undefined {
   if (profile === 'unconfined') return undefined;
-  if (profile === 'default' || profile === '') {
+  if (!isOwnProfile(profile)) {
     return info.hasSeccomp ? renderDefault(info.architecture, capabilities) : undefined;
   }
   if (!info.hasSeccomp) {

@@ -51,6 +51,18 @@ describe('seccomp', () => {
     }
     assert.equal(new Set(allowed).size, allowed.length);
   });
+  it('default → EPERM for a refused call, and ENOSYS for an unknown one', () => {
+    const refusedWith = (capabilities: readonly string[]) => {
+      const { defaultErrnoRet, syscalls = [] } =
+        renderSeccomp('default', capabilities, plainHost) ?? {};
+      assert.equal(defaultErrnoRet, 38);
+      return syscalls.flatMap((rule) => (rule.errnoRet === 1 && !rule.args ? rule.names : []));
+    };
+    const refused = refusedWith([]);
+    for (const name of ['mount', 'keyctl', 'io_uring_setup']) assert.ok(refused.includes(name));
+    for (const name of ['clone', 'clone3', ...names([])]) assert.ok(!refused.includes(name), name);
+    assert.ok(!refusedWith(['CAP_SYS_ADMIN']).includes('mount'));
+  });
   it('capability granted → its calls allowed', () => {
     assert.ok(names(['CAP_SYS_ADMIN']).includes('mount'));
     assert.ok(names(['CAP_SYS_TIME']).includes('clock_settime'));
@@ -70,7 +82,7 @@ describe('seccomp', () => {
   });
   it('sockets → every family except AF_ALG (38) and AF_VSOCK (40)', () => {
     const rules = (renderSeccomp('default', [], plainHost)?.syscalls ?? [])
-      .filter((rule) => rule.names.includes('socket'))
+      .filter((rule) => rule.names.includes('socket') && rule.action === 'SCMP_ACT_ALLOW')
       .flatMap((rule) => rule.args ?? []);
     const matches: Record<string, (a: number, b: number) => boolean> = {
       SCMP_CMP_LT: (a, b) => a < b,

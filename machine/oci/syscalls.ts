@@ -101,6 +101,12 @@ export const syscallsByCapability: Readonly<Record<string, readonly string[]>> =
   CAP_PERFMON: ['perf_event_open'],
 };
 
+/** Calls that no capability adds. */
+export const forbiddenSyscalls: readonly string[] = words(`
+  add_key request_key keyctl userfaultfd io_uring_setup io_uring_enter io_uring_register swapon
+  swapoff migrate_pages uselib ustat sysfs _sysctl vm86 vm86old
+`);
+
 const arm = words(`
   arm_fadvise64_64 arm_sync_file_range breakpoint cacheflush set_tls
 `);

@@ -1,6 +1,5 @@
 /** The programs that run containers, such as runc and crun. Only a node's settings name one. */
 
-import { plainRuntime } from '#model/service/runtimes';
 import type { NodeRuntime } from '#proto/gen/swarm';
 
 export interface ConfiguredRuntime {
@@ -14,10 +13,11 @@ export interface ConfiguredRuntime {
 
 export interface RuntimeSettings {
   readonly configured: readonly ConfiguredRuntime[];
+  /** Empty lets the node choose: crun if it works, or else runc. */
   readonly defaultName: string;
 }
 
-export const plainRuntimeSettings: RuntimeSettings = { configured: [], defaultName: plainRuntime };
+export const noRuntimeSettings: RuntimeSettings = { configured: [], defaultName: '' };
 
 export interface OciRuntime extends NodeRuntime {
   readonly path: string;
@@ -27,6 +27,8 @@ export interface OciRuntime extends NodeRuntime {
 
 export interface OciRuntimes {
   readonly defaultName: string;
+  /** Why the node has chosen runc; empty if it has chosen crun, or its settings name the default. */
+  readonly fallbackReason: string;
   /** The result of the last look. It stays the same object until something changes. */
   readonly known: readonly OciRuntime[];
   /** Looks for programs that have come, gone or changed, and tries them. Never rejects. */

@@ -110,6 +110,14 @@ export interface HealthRequest extends Healthcheck {
   readonly http?: HttpCheck;
 }
 
+/** The place of a task's container among those with which it may share a shim. */
+export interface Replica {
+  /** Its stack or, outside all stacks, its service. */
+  readonly stack: string;
+  readonly serviceId: string;
+  readonly slot: number;
+}
+
 export interface ContainerRequest extends ContainerSettings, NodeAccess {
   readonly id: string;
   /** The name for display: `web.1.<task id>`. */
@@ -140,6 +148,8 @@ export interface ContainerRequest extends ContainerSettings, NodeAccess {
   readonly logConfig?: Driver;
   /** Whether the container can start again after its exit. It keeps its files and its log. */
   readonly isRestartable?: true;
+  /** Absent if the container must not end together with others. */
+  readonly replica?: Replica;
 }
 
 export interface ExitStatus {

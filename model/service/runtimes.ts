@@ -7,6 +7,15 @@ import { settings } from '../settings/table.ts';
 
 /** Every node has it. */
 export const plainRuntime = 'runc';
+/** The default where it works and the node's settings name none. */
+export const fastRuntime = 'crun';
+/** Marks the daemon's warning that says why crun is not the default. */
+export const slowRuntimeCode = 'slow-runtime';
+
+/** Whether its containers run on the node's own kernel. Any other runtime may be a sandbox. */
+export function isNativeRuntime(name: string): boolean {
+  return name === plainRuntime || name === fastRuntime;
+}
 
 function wasmAdvice(packageManager: string | undefined): string {
   const advice = 'install crun with WasmEdge';
@@ -35,7 +44,7 @@ export function needsWasm(
 
 /**
  * Returns the runtime, or what the node lacks. An empty name stands for the default. WebAssembly
- * moves from runc to a runtime that runs it, but never leaves another default, which may be a sandbox.
+ * moves to a runtime that runs it, but never leaves a default that may be a sandbox.
  */
 export function chooseRuntime<R extends NodeRuntime>(
   offered: readonly R[],
@@ -59,6 +68,6 @@ export function chooseRuntime<R extends NodeRuntime>(
       ? crun
       : wasmAdvice(packageManager);
   }
-  if (name === '' && found.name === plainRuntime) return able;
+  if (name === '' && isNativeRuntime(found.name)) return able;
   return `${found.name} does not run WebAssembly, use --runtime ${able.name}`;
 }

@@ -88,7 +88,17 @@ test('container request: a minimal spec → Swarm’s labels and the runtime’s
     seccompProfile: 'default',
     oomScoreAdj: 0,
     netnsPath: '/run/netns/x',
+    replica: { stack: '/service1', serviceId: 'service1', slot: 3 },
   });
+});
+
+test('container request: a task of a stack → may share a shim in it, unless it may be a primary', () => {
+  const labels = { 'com.docker.stack.namespace': 'shop' };
+  const serviceAnnotations = createAnnotations({ name: 'shop_db', labels });
+  const replicaWith = (labels: Record<string, string>) =>
+    requestOf({ ...taskWith(createContainerSpec({ labels })), serviceAnnotations }).replica;
+  assert.equal(replicaWith({})?.stack, 'shop');
+  assert.equal(replicaWith({ 'shoal.primary-cmd': 'true' }), undefined);
 });
 
 test('container request: a full spec → every setting is in the request', () => {

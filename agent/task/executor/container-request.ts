@@ -17,12 +17,15 @@ import {
 import { withHttpCheck } from '#machine/containers/health';
 import type { Healthcheck } from '#machine/images/registry-client/image-config';
 import type { ContainerRequest, MountRequest, ResourceRequest } from '#machine/runtime/types';
+import { stackOf } from '#model/access/roles';
 import { containerIdOf } from '#model/base/container-ids';
 import { taskIdLabel, taskName } from '#model/base/task-name';
 import { effectiveLogSettings, fileLogDriver, type LogSettings } from '#model/logging/log-driver';
 import { httpCheckOf } from '#model/probes/http-check';
+import { hasPrimaryCheck } from '#model/probes/primary';
 import { secretVariablesOf } from '#model/secrets/env';
 import { stopGraceMs } from '#model/service/defaults';
+import { isOneOff } from '#model/service/one-off';
 import { runtimeOf } from '#model/service/runtimes';
 import { settings } from '#model/settings/table';
 import { entriesOf } from '#model/settings/values';
@@ -111,7 +114,17 @@ export function containerRequest(
     ...logOf(task, defaults),
     ...access,
     ...(runtime === '' ? {} : { runtime }),
+    ...replicaOf(task),
   };
+}
+
+/** Any task with a primary check may become the primary, and a user waits for a one-off task. */
+function replicaOf(task: Task): Pick<ContainerRequest, 'replica'> {
+  if (hasPrimaryCheck(task.spec) || isOneOff(task)) return {};
+  const { serviceId, slot } = task;
+  // A stack's name cannot have a slash.
+  const stack = stackOf(task.serviceAnnotations) || `/${serviceId}`;
+  return { replica: { stack, serviceId, slot } };
 }
 
 function logOf(task: Task, defaults: NodeDefaults): { log?: LogSettings; logConfig?: LogConfig } {

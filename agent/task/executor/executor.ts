@@ -98,9 +98,9 @@ export class ContainerExecutor implements ContainerTaskExecutor {
   readonly #deps: ExecutorDeps;
   readonly #images: ImagePuller;
   readonly #creations = new Limiter(containerOperationsMax);
-  readonly #starts = new Limiter(containerOperationsMax);
-  readonly #removals = new Limiter(containerOperationsMax);
-  readonly #probes = new Limiter(healthChecksMax);
+  readonly #starts: Limiter;
+  readonly #removals: Limiter;
+  readonly #probes: Limiter;
   /** The health check of each container, by container id. Known after the first `inspect`. */
   readonly #checks = new Map<string, Healthcheck | undefined>();
   readonly #anonymousPaths = new Map<string, readonly string[]>();
@@ -114,6 +114,9 @@ export class ContainerExecutor implements ContainerTaskExecutor {
 
   constructor(deps: ExecutorDeps) {
     this.#deps = deps;
+    this.#starts = new Limiter(containerOperationsMax, deps.clock);
+    this.#removals = new Limiter(containerOperationsMax, deps.clock);
+    this.#probes = new Limiter(healthChecksMax, deps.clock);
     this.#adoptions = new Adoptions(deps);
     const onPulled = (image: ImageInfo): void =>
       deps.runtime.emit({ kind: 'pull', id: image.configDigest, image });

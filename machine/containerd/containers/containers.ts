@@ -78,15 +78,18 @@ export class ContainerdContainers implements Containers {
   readonly #sharedMemory: SharedMemory;
   readonly #snapshotter: string;
   /** A starting container keeps a processor busy: more at once would only delay each of them. */
-  readonly #starts = new Limiter(startsMax);
-  readonly #removals = new Limiter(startsMax);
-  readonly #execs = new Limiter(execsMax);
+  readonly #starts: Limiter;
+  readonly #removals: Limiter;
+  readonly #execs: Limiter;
   /** Caches the root mounts of containers between `create` and `start`. */
   readonly #mounts = new Map<string, readonly Mount[]>();
 
   /** `signal` ends all waits and log copies. Containers keep running. */
   constructor(options: ContainersOptions, deps: ContainersDeps, signal: AbortSignal) {
     this.#deps = deps;
+    this.#starts = new Limiter(startsMax, deps.clock);
+    this.#removals = new Limiter(startsMax, deps.clock);
+    this.#execs = new Limiter(execsMax, deps.clock);
     this.#snapshotter = options.snapshotter;
     this.#records = new RecordStore(deps.connection);
     const sharedMemory = new SharedMemory(join(options.execRoot, 'shared-memory'));

@@ -54,7 +54,7 @@ export class Creator {
     await readSecretEnv(request);
     const image = await this.#image(request);
     const isModule = isWasm(image.config.platform);
-    const runtime = await this.#deps.runtimes.choose(request.name, request.runtime ?? '', isModule);
+    const runtime = await this.#deps.runtimes.choose(request, isModule);
     const users = await this.#deps.users.read(image.chainId);
     const hasImages = request.mounts.some(({ type }) => type === 'image');
     const { images, mounts } = hasImages

@@ -12,6 +12,7 @@ import type { HostCapabilities } from '../../oci/host-capabilities.ts';
 import type { ContainerEvent } from '../../runtime/types.ts';
 import type { NodeRuntimes } from '../runtimes/node-runtimes.ts';
 import type { ShimExits } from '../shims/shim-exits.ts';
+import type { ShimGroups } from '../shims/shim-groups.ts';
 import type { CgroupMounts } from './cgroup.ts';
 import type { ImageMounts } from './image-mounts.ts';
 import type { ImageUsers } from './users.ts';
@@ -39,6 +40,7 @@ export interface ContainersDeps extends Omit<LoadDeps, 'snapshotter'> {
   readonly info: HostCapabilities;
   readonly cgroups: CgroupMounts;
   readonly shims: Pick<ShimExits, 'ask' | 'take' | 'forget' | 'release'>;
+  readonly shimGroups: Pick<ShimGroups, 'create' | 'leave'>;
   emit(event: ContainerEvent): void;
 }
 

@@ -30,7 +30,7 @@ const lookMsMax = 2_000;
 /** containerd runs `runc delete` for a dead shim, which takes a fraction of a second. */
 const deadShimWaitMsMax = 30_000;
 /**
- * Tasks that are deleted at once. A deletion starts three programs and syncs the disk, so many
+ * Tasks that are deleted at once. A deletion starts the runtime and syncs the disk, so many
  * would delay the records of the exits that follow.
  */
 const deletionsMax = 8;
@@ -62,7 +62,7 @@ export class ExitWatcher {
   readonly #starting = new Set<string>();
   /** Containers whose task this process has deleted since their last start. */
   readonly #deleted = new Set<string>();
-  readonly #deletions = new Limiter(deletionsMax);
+  readonly #deletions: Limiter;
 
   constructor(
     deps: ContainersDeps,
@@ -74,6 +74,7 @@ export class ExitWatcher {
     this.#records = records;
     this.#onExit = onExit;
     this.#signal = signal;
+    this.#deletions = new Limiter(deletionsMax, deps.clock);
   }
 
   /** Records an OOM kill in the container, to be reported with its exit. */
@@ -220,7 +221,7 @@ export class ExitWatcher {
     return exit;
   }
 
-  /** Deletes the task, which ends the shim, and copies the rest of the log. Idempotent. */
+  /** Deletes the task, which ends a shim without others, and copies the rest of the log. Idempotent. */
   async settle(id: string): Promise<void> {
     this.#deps.logs.processEnded(id);
     try {
@@ -234,7 +235,8 @@ export class ExitWatcher {
   /** Does nothing if there is no task. */
   async deleteTask(id: string): Promise<void> {
     if (this.#deleted.has(id)) return;
-    const { connection, clock, random } = this.#deps;
+    const { connection, clock, random, shimGroups } = this.#deps;
+    await shimGroups.leave(id);
     const backoff = new Backoff({ firstMs: lookFirstMs, capMs: lookMsMax }, random);
     const endMs = clock.monotonic() + deadShimWaitMsMax;
     for (;;) {

@@ -110,7 +110,11 @@ async function withFixture(
   };
   const nothing = async (): Promise<void> => {};
   const forwarders = { requireSocket: nothing, follow: nothing, finish: nothing };
-  const parts = { connection, logs, forwarders, cgroups, shims, emit: () => {} };
+  const shimGroups: ContainersDeps['shimGroups'] = {
+    create: (_record, create) => create(''),
+    leave: nothing,
+  };
+  const parts = { connection, logs, forwarders, cgroups, shims, shimGroups, emit: () => {} };
   const deps = { ...common, ...parts } as unknown as ContainersDeps;
   const records = new RecordStore(deps.connection);
   const stopping = new AbortController();

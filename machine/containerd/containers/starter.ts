@@ -190,7 +190,7 @@ export class Starter {
   }
 
   async #createTask(record: ContainerRecord, rootfs: readonly Mount[]): Promise<void> {
-    const { connection, imageMounts, logs, forwarders, clock } = this.#deps;
+    const { connection, imageMounts, logs, forwarders, clock, shimGroups } = this.#deps;
     const { id, tty, openStdin, log } = record.request;
     const files = await logs.create(id);
     let paths = log?.driver === noLogDriver ? { stdout: '/dev/null', stderr: '/dev/null' } : files;
@@ -208,11 +208,16 @@ export class Starter {
       terminal: tty,
       checkpoint: undefined,
       options: undefined,
-      runtimePath: '',
       taskApiAddress: '',
       taskApiVersion: 0,
     };
-    const create = () => connection.clients.tasks.create(request, { deadlineMs: startDeadlineMs });
+    const create = () =>
+      shimGroups.create(record, (runtimePath) =>
+        connection.clients.tasks.create(
+          { ...request, runtimePath },
+          { deadlineMs: startDeadlineMs },
+        ),
+      );
     const creating =
       record.images === undefined ? create() : imageMounts.whileMounted(record.images, create);
     const marking = this.#records.mark(id, startedLabel, startedAt);

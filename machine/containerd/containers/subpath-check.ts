@@ -5,14 +5,11 @@
 import { open, realpath } from 'node:fs/promises';
 import { ShoalError, unlessMissing } from '#lib/errors';
 import { codeOf, type Place, toBytes, walk } from '#lib/files/walk';
-import { plainRuntime } from '#model/service/runtimes';
+import { isNativeRuntime, plainRuntime } from '#model/service/runtimes';
 import type { OciMount } from '../../oci/oci.ts';
 import { currentSourceOf } from '../../runtime/mount-source.ts';
 import type { MountRequest } from '../../runtime/types.ts';
 import type { ContainerRecord } from './record.ts';
-
-/** The node sees the mounts of these runtimes. Others may run the container in a sandbox. */
-const visibleRuntimes = [plainRuntime, 'crun'];
 
 export const isSubpath = ({ volume, subpath }: MountRequest): boolean =>
   volume !== undefined && Boolean(subpath);
@@ -21,7 +18,8 @@ export function subpathMountsOf({
   request,
   runtime = plainRuntime,
 }: Pick<ContainerRecord, 'request' | 'runtime'>): readonly MountRequest[] {
-  if (!visibleRuntimes.includes(runtime)) return [];
+  // The node may not see the mounts of a sandbox.
+  if (!isNativeRuntime(runtime)) return [];
   return request.mounts.filter(isSubpath);
 }
 

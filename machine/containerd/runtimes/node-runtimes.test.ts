@@ -7,9 +7,16 @@ import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { NodeConditions } from '../../conditions/node-conditions.ts';
 import type { ConfiguredRuntime } from '../../runtime/oci-runtimes.ts';
+import { requestOf } from '../../runtime/testing/runtime-suite.ts';
+import type { ContainerRequest } from '../../runtime/types.ts';
 import { NodeRuntimes } from './node-runtimes.ts';
 
-async function node(t: TestContext, defaultName: string, ...configured: ConfiguredRuntime[]) {
+async function node(
+  t: TestContext,
+  defaultName: string,
+  configured: ConfiguredRuntime[] = [],
+  cgroupVersion: 1 | 2 = 2,
+) {
   const folder = await mkdtemp(join(tmpdir(), 'shoal-runtimes-'));
   t.after(() => rm(folder, { recursive: true }));
   const [clock, conditions] = [new FakeClock(), new NodeConditions({ log: nullLogger })];
@@ -17,7 +24,7 @@ async function node(t: TestContext, defaultName: string, ...configured: Configur
   const runtimes = new NodeRuntimes(
     { configured, defaultName },
     {
-      ...{ clock, conditions, searchPath: folder },
+      ...{ clock, conditions, cgroupVersion, searchPath: folder },
       binaryOf: async (path, args) => [path, ...args].join(' '),
       tryRuntime: async () => {
         kernel.trials++;
@@ -27,33 +34,85 @@ async function node(t: TestContext, defaultName: string, ...configured: Configur
     },
   );
   const install = (name: string) => writeFile(join(folder, name), '', { mode: 0o755 });
-  return { folder, clock, conditions, kernel, runtimes, install };
+  const choose = (changes: Partial<ContainerRequest> = {}) =>
+    runtimes.choose(requestOf('c', 'web', [], changes), false);
+  return { folder, clock, conditions, kernel, runtimes, install, choose };
 }
 
 test('runtimes: crun is installed while the daemon runs → found, and tried once', async (t) => {
-  const { folder, kernel, runtimes, install } = await node(t, 'runc');
-  await assert.rejects(runtimes.choose('c', 'crun', false), /apt-get install crun/);
+  const { folder, kernel, runtimes, install, choose } = await node(t, 'runc');
+  await assert.rejects(choose({ runtime: 'crun' }), /apt-get install crun/);
   await install('crun');
-  assert.equal((await runtimes.choose('c', 'crun', false)).binary, join(folder, 'crun'));
+  assert.equal((await choose({ runtime: 'crun' })).binary, join(folder, 'crun'));
   const { known } = runtimes;
   await runtimes.look();
   assert.equal(runtimes.known, known);
   assert.equal(kernel.trials, 1);
-  assert.equal((await runtimes.choose('c', '', false)).name, 'runc');
+  assert.equal((await choose()).name, 'runc');
+  assert.equal(runtimes.fallbackReason, '');
 });
 
 test('runtimes: the default fails its trial → no other steps in, and it is tried again later', async (t) => {
   const box = { name: 'box', path: 'runbox', args: ['--strict'] };
-  const { clock, conditions, kernel, runtimes, install } = await node(t, 'box', box);
-  await assert.rejects(runtimes.choose('c', '', false), /runbox is not installed/);
+  const { clock, conditions, kernel, runtimes, install, choose } = await node(t, 'box', [box]);
+  await assert.rejects(choose(), /runbox is not installed/);
   await install('runbox');
   kernel.refusal = 'no such cgroups';
-  await assert.rejects(runtimes.choose('c', '', false), /box does not work \(no such cgroups\)/);
+  await assert.rejects(choose(), /box does not work \(no such cgroups\)/);
   assert.equal(conditions.all[0]?.refusesTasks, true);
   kernel.refusal = '';
   await runtimes.look();
   assert.equal(kernel.trials, 1);
   await clock.advance(60_000);
-  assert.match((await runtimes.choose('c', '', false)).binary, /runbox --strict$/);
+  assert.match((await choose()).binary, /runbox --strict$/);
   assert.deepEqual(conditions.all, []);
+});
+
+test('runtimes: no default is set → crun from the first container on, and runc once it is gone', async (t) => {
+  const { folder, conditions, runtimes, install, choose } = await node(t, '');
+  await install('crun');
+  assert.equal((await choose()).name, 'crun');
+  assert.deepEqual([runtimes.defaultName, runtimes.fallbackReason], ['crun', '']);
+  await rm(join(folder, 'crun'));
+  assert.equal((await choose()).name, 'runc');
+  assert.equal(runtimes.defaultName, 'runc');
+  assert.equal(runtimes.fallbackReason, 'crun is not installed');
+  assert.deepEqual(conditions.all, []);
+});
+
+test('runtimes: no default is set, and crun fails its trial → runc until it passes', async (t) => {
+  const { clock, conditions, kernel, runtimes, install, choose } = await node(t, '');
+  await install('crun');
+  kernel.refusal = 'no locked memory';
+  assert.equal((await choose()).name, 'runc');
+  assert.equal(runtimes.fallbackReason, 'crun does not work (no locked memory)');
+  assert.deepEqual(conditions.all, []);
+  kernel.refusal = '';
+  await clock.advance(60_000);
+  await runtimes.look();
+  assert.equal((await choose()).name, 'crun');
+});
+
+test('runtimes: no default is set, on cgroup v1 → runc, and crun only on request', async (t) => {
+  const { runtimes, install, choose } = await node(t, '', [], 1);
+  await install('crun');
+  assert.equal((await choose()).name, 'runc');
+  assert.equal(runtimes.fallbackReason, 'this node has cgroup v1');
+  assert.equal((await choose({ runtime: 'crun' })).name, 'crun');
+});
+
+test('runtimes: a container that could differ under crun → runc, unless crun is named', async (t) => {
+  const [automatic, named] = [await node(t, ''), await node(t, 'crun')];
+  await Promise.all([automatic.install('crun'), named.install('crun')]);
+  const cases: Partial<ContainerRequest>[] = [
+    { seccompProfile: '{}' },
+    { cdiDevices: ['example.com/gpu=0'] },
+    { annotations: { 'run.oci.handler': 'wasm' } },
+  ];
+  for (const changes of cases) {
+    assert.equal((await automatic.choose(changes)).name, 'runc');
+    assert.equal((await automatic.choose({ ...changes, runtime: 'crun' })).name, 'crun');
+    assert.equal((await named.choose(changes)).name, 'crun');
+  }
+  assert.equal((await automatic.choose({ seccompProfile: 'unconfined' })).name, 'crun');
 });

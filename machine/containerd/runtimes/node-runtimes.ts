@@ -1,9 +1,10 @@
 /**
  * The OCI runtimes of this node: runc, an installed crun, and those of its settings. Each but runc
- * is tried when its program appears or changes, and again after a failure.
+ * is tried when its program appears or changes, and again after a failure. Unless the settings name
+ * the default, it is crun while that works, and otherwise runc.
  */
 
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '#lib/clock';
@@ -11,14 +12,16 @@ import { ShoalError } from '#lib/errors';
 import { findPackageManager } from '#lib/process/install';
 import { ProgramFinder } from '#lib/program-finder';
 import { nodeCondition } from '#model/node/conditions';
-import { chooseRuntime, plainRuntime } from '#model/service/runtimes';
+import { chooseRuntime, fastRuntime, plainRuntime } from '#model/service/runtimes';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
+import { isOwnProfile } from '../../oci/seccomp.ts';
 import type {
   ConfiguredRuntime,
   OciRuntime,
   OciRuntimes,
   RuntimeSettings,
 } from '../../runtime/oci-runtimes.ts';
+import type { ContainerRequest } from '../../runtime/types.ts';
 import { failedTrial, type TrialResult } from './trial.ts';
 
 /** A failure may be passing, such as a lack of memory. The pause doubles up to the maximum. */
@@ -29,6 +32,7 @@ export interface NodeRuntimesDeps {
   readonly clock: Clock;
   readonly conditions?: Pick<NodeConditions, 'set' | 'expect'> | undefined;
   readonly searchPath: string;
+  readonly cgroupVersion: 1 | 2;
   /** Returns the program that containerd runs, which adds the arguments. */
   binaryOf(path: string, args: readonly string[]): Promise<string>;
   tryRuntime(name: string, binary: string): Promise<TrialResult>;
@@ -48,21 +52,47 @@ interface Candidate extends ConfiguredRuntime {
   trial?: Trial;
 }
 
+type Examined = Omit<OciRuntime, 'isDefault'>;
+
+const plain: Examined = {
+  name: plainRuntime,
+  path: plainRuntime,
+  binary: '',
+  problem: '',
+  runsWasm: false,
+};
+
+function withDefault(runtimes: readonly Examined[], name: string): readonly OciRuntime[] {
+  return runtimes.map((one) => ({ ...one, isDefault: one.name === name }));
+}
+
 /** Changes when a library such as WasmEdge is installed or removed. */
 function librariesStamp(): number {
   return statSync('/etc/ld.so.cache', { throwIfNoEntry: false })?.mtimeMs ?? 0;
 }
 
+/**
+ * Whether crun could treat the container differently from runc. Only runc answers ENOSYS to calls
+ * that a user's profile does not know, vendors write their hooks for it, and crun acts on annotations.
+ */
+function isSafeOnlyWithRunc(request: ContainerRequest): boolean {
+  const { seccompProfile, gpus = [], cdiDevices = [], annotations = {} } = request;
+  const extras = gpus.length + cdiDevices.length + Object.keys(annotations).length;
+  return isOwnProfile(seccompProfile) || extras > 0;
+}
+
 export class NodeRuntimes implements OciRuntimes {
-  readonly defaultName: string;
+  /** The default in the settings; empty if the node chooses. */
+  readonly #wantedName: string;
   readonly #deps: NodeRuntimesDeps;
   readonly #candidates: readonly Candidate[];
-  readonly #plain: OciRuntime;
   #known: readonly OciRuntime[];
+  #fallbackReason = '';
+  #hasLooked = false;
   #looking: Promise<void> | undefined;
 
   constructor({ configured, defaultName }: RuntimeSettings, deps: NodeRuntimesDeps) {
-    this.defaultName = defaultName;
+    this.#wantedName = defaultName;
     this.#deps = deps;
     const hasCrun = configured.some(({ name }) => name === 'crun');
     const found: ConfiguredRuntime[] = hasCrun ? [] : [{ name: 'crun', path: 'crun', args: [] }];
@@ -73,15 +103,20 @@ export class NodeRuntimes implements OciRuntimes {
       const finder = new ProgramFinder(paths, async (path) => ({ path, version: ++version }));
       return { ...one, finder, isWanted: configured.includes(one) || one.name === defaultName };
     });
-    const isDefault = defaultName === plainRuntime;
-    const [name, path] = [plainRuntime, plainRuntime];
-    this.#plain = { name, path, binary: '', isDefault, problem: '', runsWasm: false };
-    this.#known = [this.#plain];
+    this.#known = withDefault([plain], defaultName || plainRuntime);
     deps.conditions?.expect('runtime', 'runtime');
   }
 
   get known(): readonly OciRuntime[] {
     return this.#known;
+  }
+
+  get defaultName(): string {
+    return this.#wantedName || (this.#known.find(({ isDefault }) => isDefault) ?? plain).name;
+  }
+
+  get fallbackReason(): string {
+    return this.#fallbackReason;
   }
 
   look(): Promise<void> {
@@ -96,23 +131,46 @@ export class NodeRuntimes implements OciRuntimes {
     await this.#looking;
   }
 
-  /** `name` is empty for the default. Errors: failed_precondition. */
-  async choose(container: string, name: string, isModule: boolean): Promise<OciRuntime> {
+  /** Errors: failed_precondition. */
+  async choose(request: ContainerRequest, isModule: boolean): Promise<OciRuntime> {
+    let { runtime: name = '' } = request;
+    if (name === '' && this.#wantedName === '') {
+      if (!isModule && isSafeOnlyWithRunc(request)) name = plainRuntime;
+      else await this.#confirmDefault();
+    }
     const known = chooseRuntime(this.#known, name, isModule);
     if (typeof known !== 'string') return known;
     await this.look();
     const chosen = chooseRuntime(this.#known, name, isModule, findPackageManager());
     if (typeof chosen !== 'string') return chosen;
     const what = isModule ? 'WebAssembly' : `the runtime ${name || this.defaultName}`;
-    const message = `container ${container} needs ${what}, which is not available on this node`;
+    const message = `container ${request.name} needs ${what}, which is not available on this node`;
     throw new ShoalError('failed_precondition', `${message}: ${chosen}`);
   }
 
+  /** Waits for the first trial, and notices at once if crun was removed. */
+  async #confirmDefault(): Promise<void> {
+    const crun = this.#known.find(({ name, isDefault }) => isDefault && name === fastRuntime);
+    if (!this.#hasLooked || (crun !== undefined && !existsSync(crun.path))) await this.look();
+  }
+
+  /** Empty if crun can be the default. */
+  #objectionTo(crun: Examined | undefined): string {
+    // crun refuses the usual mix of both versions, and has deprecated the first.
+    if (this.#deps.cgroupVersion === 1) return 'this node has cgroup v1';
+    if (crun === undefined) return 'crun is not installed';
+    return crun.problem && `crun does not work (${crun.problem})`;
+  }
+
   async #look(): Promise<void> {
-    const others = await Promise.all(this.#candidates.map((one) => this.#examine(one)));
-    const known = [this.#plain, ...others.filter((one) => one !== undefined)];
+    const examined = await Promise.all(this.#candidates.map((one) => this.#examine(one)));
+    const all = [plain, ...examined.filter((one) => one !== undefined)];
+    const objection = this.#objectionTo(all.find(({ name }) => name === fastRuntime));
+    const known = withDefault(all, this.#wantedName || (objection ? plainRuntime : fastRuntime));
+    this.#fallbackReason = this.#wantedName === '' ? objection : '';
+    this.#hasLooked = true;
     if (!isDeepStrictEqual(known, this.#known)) this.#known = known;
-    // No other runtime steps in, because the default may be a sandbox.
+    // No other runtime replaces the default of the settings, because that may be a sandbox.
     const broken = known.find(({ isDefault, problem }) => isDefault && problem !== '');
     const condition = nodeCondition({
       type: 'runtime',
@@ -125,9 +183,9 @@ export class NodeRuntimes implements OciRuntimes {
     this.#deps.conditions?.set(condition.type, broken && condition);
   }
 
-  async #examine(candidate: Candidate): Promise<OciRuntime | undefined> {
+  async #examine(candidate: Candidate): Promise<Examined | undefined> {
     const { name, path, finder, isWanted, shim } = candidate;
-    const base = { name, path, binary: '', isDefault: name === this.defaultName, runsWasm: false };
+    const base = { name, path, binary: '', runsWasm: false };
     if (shim !== undefined) return { ...base, problem: `the shim ${shim} is not supported` };
     try {
       const program = await finder.find();

@@ -1,12 +1,12 @@
 /**
- * Finds the shims of a containerd by their command lines, even if containerd is not running. The
- * working directory of a shim has a file with the address of its socket.
+ * Finds the shims of a containerd by their command lines, even if containerd is not running. A shim
+ * works in the bundle of its first container, and each bundle has the address of its shim.
  */
 
-import { readdir, readFile, realpath } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readdir, readFile, readlink, realpath } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { systemDisk } from '#lib/disk/system-disk';
-import { hasCode } from '#lib/errors';
+import { hasCode, unlessMissing } from '#lib/errors';
 
 export interface Shim {
   /** The container's id. */
@@ -17,10 +17,17 @@ export interface Shim {
 }
 
 interface ShimArguments {
+  /** That of its first container. */
   readonly id: string;
   readonly namespace: string;
   /** containerd's socket. */
   readonly address: string;
+}
+
+export interface ShimProcess extends ShimArguments {
+  readonly pid: number;
+  /** The directory with the bundles of its namespace. */
+  readonly bundles: string;
 }
 
 /** Parses /proc/<pid>/cmdline. Returns undefined for programs other than shims. */
@@ -57,18 +64,28 @@ async function readText(path: string): Promise<string | undefined> {
 }
 
 /** Returns undefined if the process is not a shim or has ended. */
-async function readShim(pid: string): Promise<(ShimArguments & Shim) | undefined> {
+async function readProcess(pid: string): Promise<ShimProcess | undefined> {
   try {
     const found = parseShimArguments(await readFile(`/proc/${pid}/cmdline`, 'utf8'));
     if (found === undefined) return undefined;
-    const folder = `/proc/${pid}/cwd`;
-    const address = parseShimAddress(
-      await readText(join(folder, 'bootstrap.json')),
-      await readText(join(folder, 'address')),
-    );
-    return address === undefined ? undefined : { ...found, ...address };
+    // The link keeps its text after the bundle is deleted.
+    return { ...found, pid: Number(pid), bundles: dirname(await readlink(`/proc/${pid}/cwd`)) };
   } catch (error) {
-    if (hasCode(error, 'ENOENT', 'ESRCH') || error instanceof SyntaxError) return undefined;
+    if (hasCode(error, 'ENOENT', 'ESRCH')) return undefined;
+    throw error;
+  }
+}
+
+/** Returns undefined if the bundle names no shim. */
+async function readBundle(bundles: string, id: string): Promise<Shim | undefined> {
+  try {
+    const address = parseShimAddress(
+      await readText(join(bundles, id, 'bootstrap.json')),
+      await readText(join(bundles, id, 'address')),
+    );
+    return address && { id, ...address };
+  } catch (error) {
+    if (hasCode(error, 'ENOTDIR') || error instanceof SyntaxError) return undefined;
     throw error;
   }
 }
@@ -79,18 +96,32 @@ async function resolved(path: string): Promise<string> {
 }
 
 /** Without `namespace`, finds those of all namespaces. */
+export async function findShimProcesses(
+  containerdSocket: string,
+  namespace?: string,
+): Promise<readonly ShimProcess[]> {
+  const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
+  const all = await Promise.all(pids.map(readProcess));
+  const socket = await resolved(containerdSocket);
+  const shims: ShimProcess[] = [];
+  for (const shim of all) {
+    if (shim === undefined || shim.namespace !== (namespace ?? shim.namespace)) continue;
+    if (shim.address !== containerdSocket && (await resolved(shim.address)) !== socket) continue;
+    shims.push(shim);
+  }
+  return shims;
+}
+
+/** Returns an entry for each container. Without `namespace`, finds those of all namespaces. */
 export async function findShims(
   containerdSocket: string,
   namespace?: string,
 ): Promise<readonly Shim[]> {
-  const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
-  const all = await Promise.all(pids.map(readShim));
-  const socket = await resolved(containerdSocket);
-  const shims: Shim[] = [];
-  for (const shim of all) {
-    if (shim === undefined || shim.namespace !== (namespace ?? shim.namespace)) continue;
-    if (shim.address !== containerdSocket && (await resolved(shim.address)) !== socket) continue;
-    shims.push({ id: shim.id, socketPath: shim.socketPath, version: shim.version });
+  const processes = await findShimProcesses(containerdSocket, namespace);
+  const shims: (Shim | undefined)[] = [];
+  for (const bundles of new Set(processes.map((one) => one.bundles))) {
+    const ids = (await unlessMissing(readdir(bundles))) ?? [];
+    shims.push(...(await Promise.all(ids.map((id) => readBundle(bundles, id)))));
   }
-  return shims;
+  return shims.filter((shim) => shim !== undefined);
 }

@@ -3,7 +3,7 @@
  * copying a stream for good at its first failed write, but keeps the pipe open, so the container
  * would hang once the pipe is full. The process `shoal-output` then takes the shim's place.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import type { Clock } from '#lib/clock';
@@ -12,6 +12,7 @@ import { isErrno } from '#lib/linux/native';
 import type { Logger } from '#lib/log';
 import { programAt } from '#lib/process/programs';
 import { type Child, startProgram } from '#lib/process/start';
+import { parentOf } from '#lib/process-identity';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { type StalledStream, sourceOf, terminalSource } from '../../logs/copy-output.ts';
 import { helperArguments } from '../../runtime/file-program.ts';
@@ -167,7 +168,6 @@ function targetOf(link: string): string {
 
 /** The descriptors of the shim, which is the parent of the container's main process. */
 function linksOfParent(pid: number): readonly string[] {
-  const parent = /^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1];
-  const folder = `/proc/${parent}/fd`;
+  const folder = `/proc/${parentOf(pid)}/fd`;
   return readdirSync(folder).map((name) => join(folder, name));
 }

@@ -31,10 +31,11 @@ interface Watched {
 export class HealthWatch {
   readonly #deps: HealthWatchDeps;
   readonly #watched = new Map<string, Watched>();
-  readonly #probes = new Limiter(probesMax);
+  readonly #probes: Limiter;
 
   constructor(deps: HealthWatchDeps) {
     this.#deps = deps;
+    this.#probes = new Limiter(probesMax, deps.clock);
   }
 
   report(id: string): HealthReport | undefined {

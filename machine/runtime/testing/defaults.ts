@@ -22,6 +22,7 @@ export const instantClock: Clock = {
 
 export const plainOciRuntimes: OciRuntimes = {
   defaultName: 'runc',
+  fallbackReason: '',
   known: [
     { name: 'runc', path: 'runc', binary: '', isDefault: true, problem: '', runsWasm: false },
   ],

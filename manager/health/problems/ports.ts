@@ -4,7 +4,7 @@ import { type AgentOf, answerMsMax, diagnosisOf, tasksToAsk } from '#manager/hea
 import { isServing } from '#manager/model/release-transitions';
 import { hasRoutes } from '#model/edge/routes';
 import { hasPrimaryCheck } from '#model/probes/primary';
-import { chooseRuntime, plainRuntime, runtimeOf } from '#model/service/runtimes';
+import { chooseRuntime, isNativeRuntime, runtimeOf } from '#model/service/runtimes';
 import { NodeStatusState, PortConfigProtocol, ProblemSeverity, type Task } from '#proto/gen/swarm';
 import { otherPortMs, slowStartMs } from './services.ts';
 import { ofService, type Symptom, symptom, undecided } from './symptom.ts';
@@ -28,7 +28,7 @@ function mustListen({ service: { spec, endpoint } }: Scope): boolean {
 function showsSockets({ view }: Scope, { nodeId, spec }: Task): boolean {
   const offered = view.node.get(nodeId)?.description?.runtimes ?? [];
   const runtime = chooseRuntime(offered, runtimeOf(spec), false);
-  return typeof runtime === 'string' || [plainRuntime, 'crun'].includes(runtime.name);
+  return typeof runtime === 'string' || isNativeRuntime(runtime.name);
 }
 
 /** Rejects if a node does not answer. One task that listens clears the service. */

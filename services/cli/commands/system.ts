@@ -43,6 +43,7 @@ export function renderInfo(info: InfoJson): string {
     Swarm.Error === '' ? '' : `  Error: ${Swarm.Error}\n`,
     NATS === undefined ? '' : ` NATS: ${NATS.State} (${NATS.Servers.join(', ')})\n`,
     ` Containers running: ${info.ContainersRunning}\n`,
+    ` Default Runtime: ${info.DefaultRuntime}\n`,
     ` Operating System: ${info.OperatingSystem}\n`,
     ` Kernel Version: ${info.KernelVersion}\n`,
     ` Architecture: ${info.Architecture}\n`,

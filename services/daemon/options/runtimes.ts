@@ -5,7 +5,7 @@
 import { isShoalError } from '#lib/errors';
 import { isObject } from '#lib/objects';
 import type { ConfiguredRuntime, RuntimeSettings } from '#machine/runtime/oci-runtimes';
-import { plainRuntime } from '#model/service/runtimes';
+import { isNativeRuntime, plainRuntime } from '#model/service/runtimes';
 import { runtimeName } from '#model/settings/types/container';
 import { type OptionReader, unusable, withCode } from './option-reader.ts';
 
@@ -85,8 +85,8 @@ export function readRuntimes(read: OptionReader): RuntimeSettings {
     const name = withCode(() => runtimeName.parse(text));
     const shim = byName.get(name)?.shim;
     if (shim) throw unusable(`${name} needs the shim ${shim}, which is not supported`);
-    if ([plainRuntime, 'crun', ...byName.keys()].includes(name)) return name;
+    if (isNativeRuntime(name) || byName.has(name)) return name;
     throw unusable(`${name} is neither runc nor crun: give it a valid entry in "runtimes"`);
   });
-  return { configured: [...byName.values()], defaultName: defaultName ?? plainRuntime };
+  return { configured: [...byName.values()], defaultName: defaultName ?? '' };
 }

@@ -51,7 +51,7 @@ test('runtime filter: a name, the platforms of an image → fits, or says what t
   }
 });
 
-test('runtime choice: any node → one that works, and never away from a default other than runc', async () => {
+test('runtime choice: any node → one that works, and never away from a default that may be a sandbox', async () => {
   const state = fc.record({ problem: fc.constantFrom('', 'broken'), runsWasm: fc.boolean() });
   const names = ['runc', 'crun', 'runsc'];
   const node = fc.tuple(fc.tuple(state, state, state), fc.constantFrom(...names));
@@ -67,7 +67,7 @@ test('runtime choice: any node → one that works, and never away from a default
       const chosen = chooseRuntime(offered, wanted, isModule);
       if (typeof chosen === 'string') return;
       assert.ok(chosen.problem === '' && (chosen.runsWasm || !isModule));
-      const mayDiffer = isModule && wanted === '' && defaultName === 'runc';
+      const mayDiffer = isModule && wanted === '' && defaultName !== 'runsc';
       assert.ok(mayDiffer || chosen.name === (wanted || defaultName));
     },
   );

@@ -8,6 +8,8 @@ import { cdiDirectories } from '#machine/runtime/access';
 import type { OciRuntimes } from '#machine/runtime/oci-runtimes';
 import type { RuntimeFeatures } from '#machine/runtime/types';
 import { logDrivers } from '#model/logging/log-driver';
+import type { CodedWarning } from '#model/reasons/lacks';
+import { slowRuntimeCode } from '#model/service/runtimes';
 import type { Cluster } from '#proto/gen/swarm';
 import type { EngineInfo, SwarmMembership } from '../backend.ts';
 import { apiVersion, dockerRelease, minApiVersion } from '../http/versions.ts';
@@ -24,7 +26,7 @@ export interface RuntimeVersions {
 /** Information from the container runtime. Parts that did not arrive in time are undefined. */
 export interface RuntimeInfo {
   readonly features: RuntimeFeatures;
-  readonly ociRuntimes: Pick<OciRuntimes, 'known' | 'defaultName'>;
+  readonly ociRuntimes: Pick<OciRuntimes, 'known' | 'defaultName' | 'fallbackReason'>;
   readonly versions: RuntimeVersions | undefined;
   readonly containers: { running: number; paused: number; stopped: number } | undefined;
   readonly images: number | undefined;
@@ -48,6 +50,11 @@ export function swarmInfoJson(info: SwarmMembership, cluster: Cluster | undefine
   };
 }
 
+function runtimeWarnings({ ociRuntimes: { fallbackReason } }: RuntimeInfo): CodedWarning[] {
+  const message = `Containers start more slowly with runc, the default because ${fallbackReason}`;
+  return fallbackReason === '' ? [] : [{ code: slowRuntimeCode, subject: '', message }];
+}
+
 function warningsOf(machine: EngineInfo, runtime: RuntimeInfo): readonly string[] | null {
   const noAnswer =
     runtime.containers === undefined || runtime.images === undefined
@@ -65,6 +72,7 @@ function warningsOf(machine: EngineInfo, runtime: RuntimeInfo): readonly string[
     ...machine.warnings,
     ...runtime.features.warnings,
     ...broken,
+    ...runtimeWarnings(runtime).map(({ message }) => `WARNING: ${message}`),
     ...damaged,
     ...noAnswer,
   ];
@@ -206,11 +214,13 @@ export function infoJson(
     RuncCommit: { ID: runtime.versions?.runc ?? '' },
     InitCommit: { ID: '' },
     Warnings: warningsOf(machine, runtime),
-    ShoalWarnings: (machine.codedWarnings ?? []).map(({ code, subject, message }) => ({
-      Code: code,
-      Subject: subject,
-      Message: message,
-    })),
+    ShoalWarnings: [...(machine.codedWarnings ?? []), ...runtimeWarnings(runtime)].map(
+      ({ code, subject, message }) => ({
+        Code: code,
+        Subject: subject,
+        Message: message,
+      }),
+    ),
   };
 }
 

@@ -1,0 +1,145 @@
+/**
+ * Gives each new task of containerd its shim: a new one, or that of a group. Only this process knows
+ * the groups, so the shims of an earlier one take no further container, and end with their last.
+ */
+import { type Clock, within } from '#lib/clock';
+import { explain } from '#lib/errors';
+import type { Logger } from '#lib/log';
+import { isNativeRuntime, plainRuntime } from '#model/service/runtimes';
+import type { ContainerRequest, Replica } from '../../runtime/types.ts';
+import { chooseGroup, type Group, sharingReplica } from './grouping.ts';
+import type { Launcher } from './launcher.ts';
+
+/** A creation takes some tens of milliseconds. After this time, no other waits for it. */
+export const creationSlowMs = 3_000;
+
+/** Creates the task. An empty path stands for containerd's own shim program. */
+type Create = (runtimePath: string) => Promise<{ readonly pid: number }>;
+
+interface OpenGroup extends Group {
+  /** No other group has had it. */
+  readonly name: string;
+  readonly members: Map<string, Replica>;
+  admissions: number;
+  isBusy: boolean;
+  isClosed: boolean;
+  /** 0 until the first container is created. */
+  shimPid: number;
+  /** Resolves when the last creation has ended. */
+  created: Promise<unknown>;
+}
+
+export interface ShimGroupsDeps {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly launcher: Pick<Launcher, 'install' | 'recording' | 'repeating' | 'forget'>;
+  parentOf(pid: number): number;
+  runsInstalledProgram(pid: number): boolean;
+}
+
+export class ShimGroups {
+  readonly #deps: ShimGroupsDeps;
+  readonly #groups = new Set<OpenGroup>();
+  #groupCount = 0;
+  #launcherPath: Promise<string> | undefined;
+  /** Resolves when a group becomes idle or is closed. */
+  #changed = Promise.withResolvers<void>();
+
+  constructor(deps: ShimGroupsDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Returns the launcher's path, or an empty one if it cannot be installed. Then each container gets
+   * its own shim, and the next call tries again. Never rejects.
+   */
+  prepare(): Promise<string> {
+    this.#launcherPath ??= this.#deps.launcher.install().catch((error: unknown) => {
+      this.#deps.logger.warn('cannot install the launcher of shims', { reason: explain(error) });
+      this.#launcherPath = undefined;
+      return '';
+    });
+    return this.#launcherPath;
+  }
+
+  /** Settles as `create` does. */
+  async create(
+    { request, runtime = plainRuntime }: { request: ContainerRequest; runtime?: string },
+    create: Create,
+  ): Promise<unknown> {
+    // The launcher knows only where runc and crun keep their state.
+    const path = isNativeRuntime(runtime) ? await this.prepare() : '';
+    const replica = path === '' ? undefined : sharingReplica(request, runtime);
+    if (replica === undefined) return create(path);
+    for (;;) {
+      const choice = chooseGroup(this.#groups, replica);
+      if (choice === 'wait') await this.#changed.promise;
+      else if (choice !== 'new' && !this.#deps.runsInstalledProgram(choice.shimPid)) {
+        // The shim has died, or an upgrade has outdated it.
+        choice.isClosed = true;
+      } else {
+        const group = choice === 'new' ? this.#addGroup(replica) : choice;
+        return this.#admit(group, request.id, replica, () => create(path));
+      }
+    }
+  }
+
+  /**
+   * Await this before the container's task is deleted. A shim exits with its last container, and
+   * would take one with it whose creation is on its way.
+   */
+  async leave(id: string): Promise<void> {
+    const group = this.#groups.values().find(({ members }) => members.has(id));
+    if (group === undefined) return;
+    await Promise.all([group.created, this.#drop(group, id)]);
+  }
+
+  #addGroup({ stack }: Replica): OpenGroup {
+    const group = {
+      ...{ name: String(++this.#groupCount), stack, members: new Map(), admissions: 0 },
+      ...{ isBusy: false, isClosed: false, shimPid: 0, created: Promise.resolve() },
+    };
+    this.#groups.add(group);
+    return group;
+  }
+
+  async #admit(
+    group: OpenGroup,
+    id: string,
+    replica: Replica,
+    create: () => ReturnType<Create>,
+  ): Promise<void> {
+    const { clock, launcher, parentOf } = this.#deps;
+    const isFirst = group.admissions++ === 0;
+    group.members.set(id, replica);
+    group.isBusy = true;
+    const creating = launcher[isFirst ? 'recording' : 'repeating'](group.name, id, create);
+    group.created = Promise.allSettled([creating]);
+    try {
+      if ((await within(clock, creationSlowMs, creating)) === undefined) {
+        group.isClosed = true;
+        this.#announce();
+      }
+      const { pid } = await creating;
+      group.shimPid ||= parentOf(pid);
+    } catch (error) {
+      await this.#drop(group, id);
+      throw error;
+    } finally {
+      group.isBusy = false;
+      this.#announce();
+    }
+  }
+
+  async #drop(group: OpenGroup, id: string): Promise<void> {
+    group.members.delete(id);
+    if (group.members.size > 0) return;
+    this.#groups.delete(group);
+    await this.#deps.launcher.forget(group.name);
+  }
+
+  #announce(): void {
+    this.#changed.resolve();
+    this.#changed = Promise.withResolvers();
+  }
+}
