@@ -1,6 +1,8 @@
 /** What the stock kernel does for containers: AppArmor, the memory controller and NFS. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { assertSameUnderBothRuntimes } from '../e2e/runtime/parity.ts';
+import { runtimesCommand } from '../e2e/support/runtimes.ts';
 import { addresses, eventually, type VmLab } from './lab.ts';
 
 const run = ['run', '--network', 'none'];
@@ -97,7 +99,15 @@ export async function awaitShareLog(lab: VmLab, ...lines: readonly string[]): Pr
   });
 }
 
+async function defaultRuntime(lab: VmLab): Promise<void> {
+  const id = await lab.containerOf('w1', 'web');
+  assert.equal((await lab.exec('w1', ...runtimesCommand(id))).stdout, 'crun\n');
+}
+
 export function containers(lab: VmLab): void {
+  test('runtimes: nothing is set → crun runs the tasks', () => defaultRuntime(lab));
+  test('runtimes: limits, AppArmor and devices → the same under runc and crun', () =>
+    assertSameUnderBothRuntimes((...args) => lab.docker('w1', ...args)));
   test('AppArmor: a task and its exec → confined', () => assertConfined(lab, 'web'));
   test('AppArmor: a mount with SYS_ADMIN → denied, unless unconfined', () => deniedMount(lab));
   test('AppArmor: docker stop → the signal arrives', () => stopSignal(lab));

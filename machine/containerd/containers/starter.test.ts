@@ -43,10 +43,13 @@ function fakeContainerd(isRestartable: boolean) {
     shimEnd: undefined as TaskEnd | undefined,
     /** Errors of the next attempts to delete the task. Then the task is gone. */
     refusals: [] as ShoalError[],
+    /** While it is set, containerd takes no writes. */
+    outage: undefined as ShoalError | undefined,
     clients: {
       containers: {
         get: async () => ({ container: structuredClone(container) }),
         update: async (change: { container: { labels: Record<string, string> } }) => {
+          if (containerd.outage !== undefined) throw containerd.outage;
           const labels = { ...container.labels, ...change.container.labels };
           container = { ...container, labels };
           return { container: structuredClone(container) };
@@ -155,6 +158,24 @@ test('restart fails, then succeeds → its output follows that of the first run'
     }
     assert.deepEqual(lines, ['first run\n', 'again\n']);
   }));
+
+test('containerd is away for a start, and back for the next → the run is not taken for lost', () =>
+  withFixture(async ({ exits, containerd, run }) => {
+    const answer = Promise.withResolvers<void>();
+    containerd.running = answer.promise;
+    containerd.outage = new ShoalError('unavailable', 'no connection');
+    const { wait } = containerd.clients.tasks;
+    // A question from before the second attempt gets its answer late.
+    containerd.clients.tasks.wait = async () => {
+      await answer.promise;
+      throw new ShoalError('not_found', 'no task');
+    };
+    await assert.rejects(run(undefined), withCode('unavailable'));
+    Object.assign(containerd, { outage: undefined }).clients.tasks.wait = wait;
+    await run('one\n');
+    answer.resolve();
+    assert.equal((await exits.wait('c', never)).code, 0);
+  }, false));
 
 test('a read fails when a container exits → the exit is recorded later', () =>
   withFixture(async ({ root, exits, run }) => {

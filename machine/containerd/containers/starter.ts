@@ -147,15 +147,20 @@ export class Starter {
   ): Promise<void> {
     const { id } = record.request;
     this.#exits.beginStart(id);
+    let created: PromiseSettledResult<unknown>;
     try {
-      await this.#createTask(record, await mounts());
+      created = await this.#createTask(record, await mounts());
+      if (created.status === 'rejected' && !isUncertain(created.reason)) {
+        await this.#clearStart(record);
+      }
+    } finally {
       this.#exits.endStart(id);
-    } catch (error) {
-      this.#exits.endStart(id);
-      // The task may exist nevertheless: then its exit must be recorded.
-      if (isUncertain(error)) this.#exits.follow(id);
-      throw error;
     }
+    if (created.status === 'fulfilled') return;
+    // The task may exist nevertheless: then its exit must be recorded. Without the mark, nothing is
+    // followed, because the task's absence would be taken for the end of the next attempt.
+    if (isUncertain(created.reason)) this.#exits.follow(id);
+    throw explainFailure(record, created.reason);
   }
 
   /** Keeps the files and the log of the previous run and deletes everything else. */
@@ -189,7 +194,11 @@ export class Starter {
     );
   }
 
-  async #createTask(record: ContainerRecord, rootfs: readonly Mount[]): Promise<void> {
+  /** Returns how the creation has ended. Rejects if the start could not be marked. */
+  async #createTask(
+    record: ContainerRecord,
+    rootfs: readonly Mount[],
+  ): Promise<PromiseSettledResult<unknown>> {
     const { connection, imageMounts, logs, forwarders, clock, shimGroups } = this.#deps;
     const { id, tty, openStdin, log } = record.request;
     const files = await logs.create(id);
@@ -224,9 +233,7 @@ export class Starter {
     const following = logs.follow(id, log).then(() => forwarders.follow(id, log));
     const [created, marked] = await Promise.allSettled([creating, marking, following]);
     if (marked.status === 'rejected') throw marked.reason;
-    if (created.status === 'fulfilled') return;
-    if (!isUncertain(created.reason)) await this.#clearStart(record);
-    throw explainFailure(record, created.reason);
+    return created;
   }
 
   /** Clears the start mark after a failed start, so that the container can be started again. */

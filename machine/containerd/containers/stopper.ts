@@ -92,9 +92,9 @@ export class Stopper {
       await this.#killAll(id, ended).finally(() => finished.abort());
     }
     await this.#exits.settled(id);
-    // Another client or an interrupted removal may have left a task.
-    await this.#exits.deleteTask(id);
+    // Another client or an interrupted start or removal may have left a task, even one that runs.
     if (record !== undefined) await killCgroup(cgroups, record.cgroupsPath, clock);
+    await this.#exits.deleteTask(id);
     if (record?.images !== undefined) await imageMounts.remove(record.images);
     const isKept = keptLogMs > 0 && mayBeRead(record);
     await logs.retire(id);

@@ -7,6 +7,7 @@ import type { TestContext } from 'node:test';
 import { EdgeLab } from '../edge/edge-lab.ts';
 import { mustRun } from '../support/command.ts';
 import type { TaskJson } from '../support/lab.ts';
+import { assertDefaultRuntime } from '../support/runtimes.ts';
 import { waitFor } from '../support/wait.ts';
 
 /** A client hangs if it has neither an answer nor an error after this time. */
@@ -35,6 +36,17 @@ export class AppsLab extends EdgeLab {
 
   constructor(workers: number, managers = 1) {
     super(managers, workers);
+  }
+
+  /** Fails unless each node has run the story's containers with the runtime that it should choose. */
+  override async down(): Promise<void> {
+    try {
+      for (const { host, state } of await this.status()) {
+        if (state === 'running') await assertDefaultRuntime(this, host);
+      }
+    } finally {
+      await super.down();
+    }
   }
 
   async startWith(...images: readonly string[]): Promise<void> {

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # `npm run e2e:apps [-- STORY...]`: installs what is missing, builds the images, and runs the stories
-# of the examples.
+# of the examples, with cgroup v2.
 # With --soak, it runs the soak test instead.
 # shellcheck source-path=SCRIPTDIR/../../../infra
 set -euo pipefail
@@ -22,7 +22,6 @@ for recipe in test/e2e/apps/images/*/; do
   test/e2e/apps/images/build.sh "$(basename "$recipe")"
 done
 stories=("${@:-}")
-run=(npm run --silent e2e -- --jobs 2 "${stories[@]/#/apps/stories/}")
+run=(test/e2e/support/on-cgroup2.sh npm run --silent e2e -- --jobs 2 "${stories[@]/#/apps/stories/}")
 [[ ${1:-} != --soak ]] || run=(node --conditions=source test/soak/main.ts "${@:2}")
-[[ ${SHOAL_LAB_RUNTIME:-} != crun ]] || run=(test/e2e/support/with-crun.sh "${run[@]}")
 "${run[@]}"

@@ -34,6 +34,7 @@ const longFiles = [
   'agent/overlay-changes',
   'apps/postgres',
   'cluster/chaos',
+  'cluster/churn',
   'cluster/docker-client',
   'cluster/git',
   'cluster/login',

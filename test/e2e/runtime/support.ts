@@ -28,9 +28,6 @@ export const deps = { clock: systemClock, random: systemRandom, logger: stderrLo
 
 export const never: AbortSignal = new AbortController().signal;
 
-/** The OCI runtime under test. */
-export const runtimeName = process.env.SHOAL_LAB_RUNTIME || 'runc';
-
 export const image = 'shoal.test/busybox:1';
 
 async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
@@ -68,7 +65,7 @@ export async function createFixture(): Promise<Fixture> {
     dataRoot: join(folder, 'data'),
     execRoot: join(folder, 'exec'),
     cgroupParent,
-    runtimes: { configured: [], defaultName: runtimeName },
+    runtimes: { configured: [], defaultName: process.env.SHOAL_LAB_RUNTIME ?? '' },
   };
   const opened: ContainerdRuntime[] = [];
   const open = async (changes = {}): Promise<ContainerdRuntime> => {

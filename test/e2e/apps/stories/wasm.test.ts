@@ -3,12 +3,16 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { assertSameUnderBothRuntimes } from '../../runtime/parity.ts';
 import { Lab, registryFlags } from '../../support/lab.ts';
 import { long } from '../../support/long.ts';
+import { expectedRuntime, runtimesCommand } from '../../support/runtimes.ts';
 import { waitFor } from '../../support/wait.ts';
 import { deadlineMs, exampleFile } from '../lab.ts';
 
-const skip = process.env.SHOAL_LAB_RUNTIME !== 'crun' && 'needs SHOAL_LAB_RUNTIME=crun';
+const skip =
+  (process.env.SHOAL_LAB_ROOT !== 'debian13' || expectedRuntime() !== 'crun') &&
+  'needs Debian 13 and cgroup v2';
 const lab = new Lab();
 const folder = join(lab.directory, 'example');
 const job = '--mode replicated-job --restart-condition none';
@@ -56,7 +60,7 @@ async function runtimeOf(host: string, name: string): Promise<string> {
 
 describe('runtimes', { skip }, () => {
   before(async () => {
-    Object.assign(lab.environment, { SHOAL_LAB_RUNTIME: '', SHOALD_ARGS: registryFlags });
+    lab.environment.SHOALD_ARGS = registryFlags;
     // A crun of the machine must not hide that of the hosts.
     const programs = mkdtempSync(join(lab.directory, 'bin-'));
     symlinkSync('/bin/false', join(programs, 'crun'));
@@ -65,8 +69,8 @@ describe('runtimes', { skip }, () => {
     await lab.loadImages(['m1', 'w1']);
     await lab.mustExec('m1', 'dpkg', '--remove', '--force-depends', 'libwasmedge0');
     await restart('m1');
-    await shown('node inspect --pretty m1', /- crun\n/);
-    await shown('node inspect --pretty w1', /- crun \(WebAssembly\)/);
+    await shown('node inspect --pretty m1', /- crun \(default\)\n/);
+    await shown('node inspect --pretty w1', /- crun \(default, WebAssembly\)/);
     cpSync(dirname(exampleFile('wasm')), folder, { recursive: true });
   });
   after(() => lab.down());
@@ -138,14 +142,22 @@ describe('runtimes', { skip }, () => {
     },
   );
 
-  test('a service with --runtime → checks, exec and run use it', async () => {
-    const flags = '--runtime crun --health-cmd true --health-interval 1s --update-monitor 0s';
-    const place = '--constraint node.role==worker';
-    await lab.mustShoal('m1', `service create --name light ${flags} ${place} busybox sleep 1d`);
-    assert.equal(await runtimeOf('w1', 'light'), 'crun');
-    assert.equal(await lab.mustShoal('m1', 'service exec light echo a'), 'a\n');
-    assert.equal((await shoal('service run light sh -c', 'exit 7')).code, 7);
-  });
+  for (const [runtime, choice] of Object.entries({ crun: '', runc: ' --runtime runc' })) {
+    test(`a service${choice} → ${runtime} runs it, its checks, exec and run`, async () => {
+      const name = `on-${runtime}`;
+      const flags = `--health-cmd true --health-interval 1s --update-monitor 0s${choice}`;
+      const place = '--constraint node.role==worker';
+      await lab.mustShoal('m1', `service create --name ${name} ${flags} ${place} busybox sleep 1d`);
+      assert.equal(await runtimeOf('w1', name), runtime);
+      const id = await lab.mustDocker('w1', 'ps', '-q', '--no-trunc', '--filter', `name=${name}`);
+      assert.equal(await lab.mustExec('w1', ...runtimesCommand(id.trim())), `${runtime}\n`);
+      assert.equal(await lab.mustShoal('m1', `service exec ${name} echo a`), 'a\n');
+      assert.equal((await shoal(`service run ${name} sh -c`, 'exit 7')).code, 7);
+    });
+  }
+
+  test('users, mounts, devices and system calls → the same under runc and crun', () =>
+    assertSameUnderBothRuntimes((...args) => lab.docker('w1', ...args)));
 
   test(
     'a configured default with arguments → new containers get it, and old ones keep theirs',
@@ -165,7 +177,7 @@ describe('runtimes', { skip }, () => {
       await w1('restart old');
       assert.deepEqual(
         [await runtimeOf('w1', 'old'), await runtimeOf('w1', 'new')],
-        ['runc', 'marked'],
+        ['crun', 'marked'],
       );
       assert.match(await lab.mustExec('w1', 'cat', calls), new RegExp(`start ${id}`));
       const info = await lab.docker('w1', 'info');

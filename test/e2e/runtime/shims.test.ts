@@ -1,0 +1,177 @@
+/** Tasks that share shims: what a dead or hanging shim takes with it, and what outlives containerd. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, afterEach, before, describe, it } from 'node:test';
+import { identify, parentOf } from '#lib/process-identity';
+import type { ContainerdRuntime } from '#machine/containerd/containerd';
+import { findShimProcesses } from '#machine/containerd/shims/find-shims';
+import { ownId, readLogs, requestOf } from '#machine/runtime/testing/runtime-suite';
+import type { ContainerRequest } from '#machine/runtime/types';
+import { expectedRuntime, runtimesCommand } from '../support/runtimes.ts';
+import { createFixture, type Fixture, image, load, never, skipReason, until } from './support.ts';
+
+const script = 'trap "exit 7" TERM; echo ready; sleep 1000 & wait';
+
+interface Started {
+  readonly id: string;
+  readonly pid: number;
+  readonly shim: number;
+}
+
+let fixture: Fixture;
+let runtime: ContainerdRuntime;
+
+/** `name` is `STACK.SERVICE.SLOT`. */
+async function start(name: string, changes: Partial<ContainerRequest> = {}): Promise<Started> {
+  const [id, [stack = '', serviceId = '', slot]] = [ownId(name), name.split('.')];
+  const replica = { stack, serviceId, slot: Number(slot) };
+  await runtime.containers.create(
+    requestOf(id, image, ['sh', '-c', script], { replica, ...changes }),
+  );
+  const { pid } = await runtime.containers.start(id);
+  await until(`${name} is ready`, async () => (await readLogs(runtime, id)).length > 0);
+  return { id, pid, shim: parentOf(pid) };
+}
+
+function startDatabase(stack: string): Promise<Started> {
+  const source = fixture.folder;
+  const volume = {
+    type: 'bind',
+    source,
+    target: '/data',
+    options: ['ro'],
+    volume: 'rows',
+  } as const;
+  return start(`${stack}.db.1`, { mounts: [volume] });
+}
+
+async function assertWorks({ id, pid }: Started): Promise<void> {
+  assert.equal((await runtime.containers.inspect(id))?.pid, pid, id);
+  assert.deepEqual(await runtime.containers.exec(id, ['echo', 'hi'], 60_000), {
+    code: 0,
+    output: 'hi\n',
+  });
+}
+
+async function sharing(): Promise<void> {
+  const [first, second] = [await start('shop.web.1'), await start('shop.api.1')];
+  const others = [
+    await start('shop.web.2'),
+    await start('blog.web.1'),
+    await startDatabase('shop'),
+  ];
+  assert.equal(second.shim, first.shim);
+  assert.equal(new Set([first, ...others].map(({ shim }) => shim)).size, 4);
+  const [program = '', ...args] = runtimesCommand(second.id);
+  const ran = execFileSync(program, args, { encoding: 'utf8' }).trim();
+  assert.equal(ran, expectedRuntime() ?? runtime.ociRuntimes.defaultName);
+
+  await runtime.containers.remove(first.id);
+  await runtime.containers.remove(others[0]?.id ?? '');
+  await assert.rejects(start('shop.bad.1', { command: ['missing'] }), /not found/);
+  const late = await start('shop.late.1');
+  assert.equal(late.shim, second.shim);
+  await assertWorks(second);
+  await assertWorks(late);
+  assert.equal((await runtime.containers.stop(late.id, 60_000)).code, 7);
+}
+
+async function killedShim(): Promise<void> {
+  const replicas = await Promise.all([1, 2, 3, 4, 5, 6].map((slot) => start(`shop.web.${slot}`)));
+  const database = await startDatabase('shop');
+  const [group = []] = [...Map.groupBy(replicas, ({ shim }) => shim).values()].filter(
+    ({ length }) => length > 1,
+  );
+  const survivors = replicas.filter((one) => !group.includes(one));
+  assert.ok(survivors.length > 0);
+  process.kill(group[0]?.shim ?? assert.fail('no shim is shared'), 'SIGKILL');
+  for (const { id, pid } of group) {
+    assert.equal((await runtime.containers.wait(id, never)).isShimLost, true);
+    await until(`${id} is dead`, async () => (await identify(pid)) === undefined);
+  }
+  for (const one of [...survivors, database, await start('shop.web.7')]) await assertWorks(one);
+}
+
+async function hangingCreations(): Promise<void> {
+  // More than the node starts at once.
+  const stacks = Array.from({ length: 9 }, (_, index) => `hung${index}`);
+  const firsts = await Promise.all(stacks.map((stack) => start(`${stack}.web.1`)));
+  const other = await start('blog.web.1');
+  for (const { shim } of firsts) process.kill(shim, 'SIGSTOP');
+  const hanging = stacks.map((stack) => start(`${stack}.api.1`));
+  const checks = firsts.map(({ id }) => runtime.containers.exec(id, ['true'], 60_000));
+  const all = Promise.allSettled([...hanging, ...checks]);
+  try {
+    await until(
+      'the starts are queued',
+      async () => (await runtime.containers.list()).length === 19,
+    );
+    const started = Promise.all([
+      startDatabase('hung0'),
+      start('blog.api.1'),
+      start('hung0.new.1'),
+    ]);
+    const works = started.then((them) => Promise.all([other, ...them].map(assertWorks)));
+    assert.ok(await Promise.race([works, ...hanging.map((one) => one.then(() => false))]));
+  } finally {
+    for (const { shim } of firsts) process.kill(shim, 'SIGCONT');
+    await all;
+  }
+  for (const one of await Promise.all(hanging)) await assertWorks(one);
+}
+
+async function withoutContainerd(): Promise<void> {
+  const [first, ending, staying] = [
+    await start('shop.a.1'),
+    await start('shop.b.1'),
+    await start('shop.c.1'),
+  ];
+  assert.equal(new Set([first.shim, ending.shim, staying.shim]).size, 1);
+  await runtime.containers.remove(first.id);
+  const killed = runtime.daemon?.pid ?? 0;
+  await runtime.close();
+  process.kill(killed, 'SIGKILL');
+  process.kill(ending.pid, 'SIGTERM');
+  for (const pid of [killed, ending.pid]) {
+    await until('it has ended', async () => (await identify(pid)) === undefined);
+  }
+  const installed = execFileSync('which', ['containerd'], { encoding: 'utf8' }).trim();
+  const containerdBinary = join(fixture.folder, 'containerd');
+  // The first containerd follows the killed one, and an upgrade replaces it.
+  for (const _ of ['killed', 'upgraded']) {
+    const previous = runtime.daemon?.pid;
+    await runtime.close();
+    rmSync(containerdBinary, { force: true });
+    copyFileSync(installed, containerdBinary);
+    runtime = await fixture.open({ containerdBinary });
+    assert.notEqual(runtime.daemon?.pid, previous);
+    assert.equal((await runtime.containers.wait(ending.id, never)).code, 7);
+    await assertWorks(staying);
+  }
+}
+
+describe('shared shims', { skip: skipReason() ?? false }, () => {
+  before(async () => {
+    fixture = await createFixture();
+    runtime = await fixture.open();
+    await load(runtime, [{ tags: [image] }]);
+  });
+  afterEach(async () => {
+    const { containers, daemon } = runtime;
+    await Promise.all((await containers.list()).map(({ id }) => containers.remove(id)));
+    const socket = daemon?.paths.socket ?? '';
+    await until('no shim is left', async () => (await findShimProcesses(socket)).length === 0);
+    assert.deepEqual(readdirSync(join(fixture.folder, 'exec', 'shim-answers')), []);
+  });
+  after(() => fixture.close());
+
+  it('tasks of a stack without data → one shim, which outlives its first container', sharing);
+  it('a shim is killed → its group ends, and the service keeps replicas', killedShim);
+  it('creations hang → other tasks start, and answer their checks', hangingCreations);
+  it(
+    'containerd is killed and upgraded → containers run on, and exit codes are kept',
+    withoutContainerd,
+  );
+});

@@ -1,0 +1,36 @@
+/** Which OCI runtime a node must choose by itself, and which one has run a container. */
+import assert from 'node:assert/strict';
+import { statfsSync } from 'node:fs';
+import type { Lab } from './lab.ts';
+
+const cgroup2Magic = 0x63677270;
+
+/**
+ * The default on the hosts of a lab, or for a runtime in this process. Undefined on the machine's own
+ * system with cgroup v2, where it depends on the installed crun and on the machine's capabilities.
+ */
+export function expectedRuntime(): string | undefined {
+  const { SHOAL_LAB_RUNTIME, SHOAL_LAB_ROOT } = process.env;
+  if (SHOAL_LAB_RUNTIME) return SHOAL_LAB_RUNTIME;
+  if (statfsSync('/sys/fs/cgroup').type !== cgroup2Magic) return 'runc';
+  return SHOAL_LAB_ROOT ? 'crun' : undefined;
+}
+
+/** A command that prints the runtime of each container, or of one. Their states have other names. */
+export function runtimesCommand(id = '*'): string[] {
+  const script = `for state in /run/containerd/runc/shoal/${id}; do
+    [ ! -e "$state/state.json" ] || echo runc; [ ! -e "$state/status" ] || echo crun
+  done`;
+  return ['sh', '-c', script];
+}
+
+/** Asserts that the host has chosen the expected runtime, and runs all its containers with it. */
+export async function assertDefaultRuntime(lab: Lab, host: string): Promise<void> {
+  const { DefaultRuntime } = await lab.get<{ DefaultRuntime: string }>(host, '/info');
+  const ran = (await lab.mustExec(host, ...runtimesCommand())).match(/\w+/g) ?? [];
+  assert.deepEqual(
+    [...new Set([DefaultRuntime, ...ran])],
+    [expectedRuntime() ?? DefaultRuntime],
+    host,
+  );
+}
