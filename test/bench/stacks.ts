@@ -20,9 +20,9 @@ const metrics: readonly Metric[] = [
     id: 'deploy',
     what: `deploy → running, ${services} services`,
     unit: 's',
-    goal: ratioAtMost(0.5),
+    goal: ratioAtMost(0.45),
   },
-  { id: 'redeploy', what: '  the same file again', unit: 's' },
+  { id: 'redeploy', what: '  the same file again', unit: 's', goal: ratioAtMost(1) },
 ];
 
 /** One network, config and secret for all services, each with one replica. JSON is YAML. */

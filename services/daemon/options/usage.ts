@@ -65,7 +65,7 @@ Files and cgroups:
 
 Defaults of containers:
       --default-runtime string               runc, crun or an added runtime
-                                             (default "runc")
+                                             (default: crun if it works)
       --add-runtime list                     Another OCI runtime: name=path
       --log-driver string                    Log driver (default "json-file")
       --log-opt list                         Its options: key=value

@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { readKernelFile } from '#lib/linux/kernel-files';
 import { parseStartTicks } from '#lib/process-identity';
 import { nsPerMs, usPerMs } from '#lib/time-units';
 import type { MemoryField } from '../processes/process-usage.ts';
@@ -49,17 +50,23 @@ export function ageMs(pid: number): number {
 /** `VmRSS` is the resident memory, `VmHWM` its peak. */
 function statusBytes(pids: readonly number[], field: MemoryField | 'VmHWM'): number {
   const pattern = new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm');
-  const kibs = pids.map((pid) => pattern.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
+  const kibs = pids.map((pid) => pattern.exec(readKernelFile(`/proc/${pid}/status`))?.[1]);
   return kibs.reduce((sum, kib) => sum + Number(kib ?? 0), 0) * bytesPerKib;
 }
 
 /** The daemon and its containerd. Shims do not count, they belong to containers. */
 function daemonPids(daemonPid: number): number[] {
   const { mount, path } = cpuCgroupOf(daemonPid);
-  const pids = readFileSync(join(mount, path, 'cgroup.procs'), 'utf8')
-    .trim()
-    .split('\n');
-  return [daemonPid, ...pids.map(Number).filter((pid) => commandOf(pid) === 'containerd')];
+  return [daemonPid, ...pidsIn(join(mount, path)).filter((pid) => commandOf(pid) === 'containerd')];
+}
+
+function pidsIn(folder: string): number[] {
+  return readFileSync(join(folder, 'cgroup.procs'), 'utf8').trim().split('\n').map(Number);
+}
+
+/** Private memory of all processes in a cgroup. */
+export function privateBytesOf(folder: string): number {
+  return statusBytes(pidsIn(folder), 'RssAnon');
 }
 
 /** Resident memory of the daemon and its containerd. */

@@ -31,6 +31,8 @@ export interface Hosts {
   cpuMs(): Promise<number>;
   /** CPU time of the host's daemon, containerd and shims so far, without containers. */
   systemCpuMs(host: string): number;
+  /** Private memory of all processes that `systemCpuMs` counts. */
+  systemPrivateBytes(host: string): number;
   /** Resident memory of the host's daemon and its containerd. */
   memoryBytes(host: string, field?: MemoryField): Promise<number>;
 }

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { mustRun } from '../../e2e/support/command.ts';
 import type { Build } from '../../measure/options.ts';
 import type { MemoryField } from '../processes/process-usage.ts';
-import { cpuMsOf, daemonBytes, labCpuFolder } from './accounting.ts';
+import { cpuMsOf, daemonBytes, labCpuFolder, privateBytesOf } from './accounting.ts';
 import type { Hosts } from './cluster.ts';
 import { Connector } from './connector.ts';
 
@@ -86,6 +86,10 @@ export abstract class LabHosts implements Hosts {
 
   systemCpuMs(host: string): number {
     return cpuMsOf(join(this.#cpuFolder, host, 'system'));
+  }
+
+  systemPrivateBytes(host: string): number {
+    return privateBytesOf(join(this.#cpuFolder, host, 'system'));
   }
 
   async memoryBytes(host: string, field?: MemoryField): Promise<number> {

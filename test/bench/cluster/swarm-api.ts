@@ -12,6 +12,8 @@ export interface ServiceInit {
   readonly command?: readonly string[];
   /** Places all tasks on this host. */
   readonly on?: string;
+  readonly stack?: string;
+  readonly hasVolume?: boolean;
 }
 
 export const settleMs = 120_000;
@@ -20,11 +22,14 @@ const updateParallelism = 5;
 /**
  * A service with a stop grace period and restart delay of 1 s; otherwise defaults of the client.
  */
-export function serviceSpec({ name, replicas, command = obedient, on }: ServiceInit) {
+export function serviceSpec(init: ServiceInit) {
+  const { name, replicas, command = obedient, on, stack, hasVolume } = init;
+  const mounts = hasVolume ? { Mounts: [{ Type: 'volume', Source: name, Target: '/data' }] } : {};
   return {
     Name: name,
+    ...(stack === undefined ? {} : { Labels: { 'com.docker.stack.namespace': stack } }),
     TaskTemplate: {
-      ContainerSpec: { Image: imageOld, Command: command, StopGracePeriod: nsPerSecond },
+      ContainerSpec: { Image: imageOld, Command: command, StopGracePeriod: nsPerSecond, ...mounts },
       RestartPolicy: { Condition: 'any', Delay: nsPerSecond },
       ...(on === undefined ? {} : { Placement: { Constraints: [`node.hostname==${on}`] } }),
     },

@@ -5,12 +5,12 @@ import { pause } from '../until.ts';
 import { type Measurement, secondsSince, type Values } from './measurement.ts';
 import { timeToRun } from './replicas.ts';
 
-const bytesPerMb = 1e6;
+export const bytesPerMb = 1e6;
 /** Lets most of the background work after a start finish. */
 export const idleCalmMs = 10_000;
 const idleMs = 20_000;
 /** Each shim collects its garbage with this period, which is most of a sleeping task's cost. */
-const shimPeriodMs = 30_000;
+export const shimPeriodMs = 30_000;
 const idleMsQuick = 10_000;
 
 interface Watched {

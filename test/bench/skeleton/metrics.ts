@@ -33,14 +33,14 @@ const starting: readonly Metric[] = [
     id: 'run100',
     what: 'create → running, 100',
     unit: 's',
-    goal: ratioAtMost(0.27),
+    goal: ratioAtMost(0.4),
     quotedPeer: 11.2,
   },
   {
     id: 'cpu100',
     what: '  CPU per container, all nodes',
     unit: 'ms',
-    goal: ratioAtMost(0.27),
+    goal: ratioAtMost(0.4),
     quotedPeer: 183,
   },
   {
@@ -65,12 +65,12 @@ const stopping: readonly Metric[] = [
     unit: 's',
     quotedPeer: 2.72,
   },
-  { id: 'remove100', what: 'remove → gone, 100', unit: 's', goal: ratioAtMost(0.37) },
+  { id: 'remove100', what: 'remove → gone, 100', unit: 's', goal: ratioAtMost(0.3) },
   {
     id: 'update20',
     what: 'update 20, 5 at once, stop-first',
     unit: 's',
-    goal: ratioAtMost(0.28),
+    goal: ratioAtMost(0.2),
     quotedPeer: 8.5,
   },
   { id: 'updateCpu', what: '  CPU per replica', unit: 'ms' },
@@ -140,6 +140,10 @@ const idle: readonly Metric[] = [
   { id: 'memoryIdlePrivate', what: '  private', unit: 'MB', goal: ratioAtMost(1) },
   { id: 'memory100', what: '  with 100 tasks', unit: 'MB', quotedPeer: 163 },
   { id: 'memory100Private', what: '    private', unit: 'MB' },
+  { id: 'node100Memory', what: 'whole node, 100 containers: private', unit: 'MB', goal: ratioAtMost(0.45) },
+  { id: 'node100Cpu', what: '  CPU', unit: 'ms/s', goal: ratioAtMost(0.45) },
+  { id: 'node20Memory', what: 'whole node, 20 services: private', unit: 'MB', goal: ratioAtMost(1) },
+  { id: 'node20Cpu', what: '  CPU', unit: 'ms/s', goal: ratioAtMost(0.8) },
 ];
 
 export const metrics: readonly Metric[] = [

@@ -16,6 +16,7 @@ import { restart } from './restart.ts';
 import { runRounds } from './rounds.ts';
 import { singleStarts } from './single-starts.ts';
 import { rollingUpdate } from './update.ts';
+import { nodeWithReplicas, nodeWithStack } from './whole-node.ts';
 import { powerCut, workerKilled } from './worker-loss.ts';
 import { writes } from './writes.ts';
 
@@ -31,6 +32,8 @@ const measurements: readonly Measurement[] = [
   oneNode,
   rollingUpdate,
   idleWithTasks,
+  nodeWithStack,
+  nodeWithReplicas,
   idleWithServices,
   status,
   restart,

@@ -6,9 +6,9 @@ export SHOAL_LAB_ROOT=debian-testing
 failed=0
 run() { test/e2e/support/on-cgroup2.sh "$@" || failed=1; }
 
-# Pulls write into containerd's own files, whose layout a new version may change. This comes first
-# because it builds the system, which may take longer than a test waits for its lab.
-run test/e2e/support/in-host.sh test/e2e/runtime/registry.test.ts
+# Pulls and shared shims depend on details of containerd, which a new version may change. This comes
+# first because it builds the system, which may take longer than a test waits for its lab.
+run test/e2e/support/in-host.sh test/e2e/runtime/*.test.ts
 run npm run --silent e2e -- takeover systems/debian-testing
 run npm run --silent e2e -- --short volumes/suite clients
 exit "$failed"
