@@ -61,6 +61,7 @@ import { findShims, type Shim } from './shims/find-shims.ts';
 import { Launcher } from './shims/launcher.ts';
 import { ShimExits } from './shims/shim-exits.ts';
 import { ShimGroups } from './shims/shim-groups.ts';
+import { endStrayShims } from './shims/stray-shims.ts';
 
 /** Enough for the exit and the restart of every container of a node. */
 const earlyEventsMax = 10_000;
@@ -273,6 +274,7 @@ export class ContainerdRuntime implements Runtime {
       onOpen: async () => {
         await containers.reconcile();
         this.emit({ kind: 'reconnected' });
+        await this.#endStrayShims();
       },
       onOom: (id) => {
         containers.recordOom(id);
@@ -282,6 +284,17 @@ export class ContainerdRuntime implements Runtime {
     void this.ociRuntimes.look();
     const installing = this.#deps.shimGroups.prepare();
     this.#loops = [installing, copyingLogs, feed.run(signal), this.daemon?.supervise(signal)];
+  }
+
+  async #endStrayShims(): Promise<void> {
+    const { logger, socketPath } = this.#deps;
+    try {
+      for (const { id, pid } of await endStrayShims(socketPath, namespace)) {
+        logger.info('ended a shim that containerd had lost', { id, pid });
+      }
+    } catch (error) {
+      logger.warn('cannot look for lost shims', { reason: explain(error) });
+    }
   }
 
   #connectPlugins(): Connection {

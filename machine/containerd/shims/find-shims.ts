@@ -64,12 +64,12 @@ async function readText(path: string): Promise<string | undefined> {
 }
 
 /** Returns undefined if the process is not a shim or has ended. */
-async function readProcess(pid: string): Promise<ShimProcess | undefined> {
+async function readProcess(pid: number): Promise<ShimProcess | undefined> {
   try {
     const found = parseShimArguments(await readFile(`/proc/${pid}/cmdline`, 'utf8'));
     if (found === undefined) return undefined;
     // The link keeps its text after the bundle is deleted.
-    return { ...found, pid: Number(pid), bundles: dirname(await readlink(`/proc/${pid}/cwd`)) };
+    return { ...found, pid, bundles: dirname(await readlink(`/proc/${pid}/cwd`)) };
   } catch (error) {
     if (hasCode(error, 'ENOENT', 'ESRCH')) return undefined;
     throw error;
@@ -95,13 +95,16 @@ async function resolved(path: string): Promise<string> {
   return realpath(path).catch(() => path);
 }
 
+export async function listProcesses(): Promise<number[]> {
+  return (await readdir('/proc')).filter((name) => /^\d+$/.test(name)).map(Number);
+}
+
 /** Without `namespace`, finds those of all namespaces. */
 export async function findShimProcesses(
   containerdSocket: string,
   namespace?: string,
 ): Promise<readonly ShimProcess[]> {
-  const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name));
-  const all = await Promise.all(pids.map(readProcess));
+  const all = await Promise.all((await listProcesses()).map(readProcess));
   const socket = await resolved(containerdSocket);
   const shims: ShimProcess[] = [];
   for (const shim of all) {
@@ -112,16 +115,20 @@ export async function findShimProcesses(
   return shims;
 }
 
-/** Returns an entry for each container. Without `namespace`, finds those of all namespaces. */
-export async function findShims(
-  containerdSocket: string,
-  namespace?: string,
-): Promise<readonly Shim[]> {
-  const processes = await findShimProcesses(containerdSocket, namespace);
+/** Returns an entry for each container in the namespaces of these shims. */
+export async function readBundles(processes: readonly ShimProcess[]): Promise<readonly Shim[]> {
   const shims: (Shim | undefined)[] = [];
   for (const bundles of new Set(processes.map((one) => one.bundles))) {
     const ids = (await unlessMissing(readdir(bundles))) ?? [];
     shims.push(...(await Promise.all(ids.map((id) => readBundle(bundles, id)))));
   }
   return shims.filter((shim) => shim !== undefined);
+}
+
+/** Returns an entry for each container. Without `namespace`, finds those of all namespaces. */
+export async function findShims(
+  containerdSocket: string,
+  namespace?: string,
+): Promise<readonly Shim[]> {
+  return readBundles(await findShimProcesses(containerdSocket, namespace));
 }

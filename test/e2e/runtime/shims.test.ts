@@ -1,12 +1,13 @@
 /** Tasks that share shims: what a dead or hanging shim takes with it, and what outlives containerd. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, readdirSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { identify, parentOf } from '#lib/process-identity';
 import type { ContainerdRuntime } from '#machine/containerd/containerd';
 import { findShimProcesses } from '#machine/containerd/shims/find-shims';
+import { callTtrpc } from '#machine/containerd/shims/ttrpc';
 import { ownId, readLogs, requestOf } from '#machine/runtime/testing/runtime-suite';
 import type { ContainerRequest } from '#machine/runtime/types';
 import { expectedRuntime, runtimesCommand } from '../support/runtimes.ts';
@@ -152,6 +153,30 @@ async function withoutContainerd(): Promise<void> {
   }
 }
 
+async function lostShim(): Promise<void> {
+  const [first, staying] = [await start('shop.a.1'), await start('shop.b.1')];
+  await runtime.containers.remove(first.id);
+  const socket = runtime.daemon?.paths.socket ?? '';
+  // As containerd starts a shim, and then gives the bundle up.
+  const bundle = join((await findShimProcesses(socket))[0]?.bundles ?? '', ownId('lost'));
+  mkdirSync(bundle);
+  for (const name of ['config.json', 'log']) writeFileSync(join(bundle, name), '{}');
+  const args = ['-namespace', 'shoal', '-address', socket, '-id', ownId('lost'), 'start'];
+  const options = { cwd: bundle, env: { ...process.env, TTRPC_ADDRESS: `${socket}.ttrpc` } };
+  const answer = execFileSync('containerd-shim-runc-v2', args, { ...options, input: '' });
+  const [, shimSocket = ''] = /unix:\/\/([\w/]+)/.exec(String(answer)) ?? [];
+  // Any answer shows that it has finished its start, for which it needs the bundle.
+  const call = { service: 'none', method: 'None', payload: Buffer.alloc(0) };
+  await assert.rejects(callTtrpc(shimSocket, call, never), /None: code/);
+  rmSync(bundle, { recursive: true });
+  assert.equal((await findShimProcesses(socket)).length, 2);
+  await runtime.close();
+  runtime = await fixture.open();
+  await until('its socket is gone', () => !existsSync(shimSocket));
+  await until('it has ended', async () => (await findShimProcesses(socket)).length === 1);
+  await assertWorks(staying);
+}
+
 describe('shared shims', { skip: skipReason() ?? false }, () => {
   before(async () => {
     fixture = await createFixture();
@@ -169,6 +194,7 @@ describe('shared shims', { skip: skipReason() ?? false }, () => {
 
   it('tasks of a stack without data → one shim, which outlives its first container', sharing);
   it('a shim is killed → its group ends, and the service keeps replicas', killedShim);
+  it('containerd has lost a shim → the next daemon ends it, and no other', lostShim);
   it('creations hang → other tasks start, and answer their checks', hangingCreations);
   it(
     'containerd is killed and upgraded → containers run on, and exit codes are kept',

@@ -14,6 +14,7 @@ import { mustRun } from '../support/command.ts';
 import { shoalCommand } from '../support/docker-lab.ts';
 import { buildImages } from '../support/images.ts';
 import { registryFlags } from '../support/lab.ts';
+import { assertDefaultRuntime } from '../support/runtimes.ts';
 import { waitFor } from '../support/wait.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
@@ -133,10 +134,22 @@ async function testDeploy(): Promise<void> {
   }
 }
 
+/** Starts a service of the stack `side` on the worker, and returns the pid of its shim. */
+async function startBeside(name: string): Promise<string> {
+  const flags = '--label com.docker.stack.namespace=side --constraint node.role==worker';
+  await lab.mustShoal('m1', `service create -d --name ${name} ${flags} ${baseImage} sleep 1d`);
+  const [task] = await lab.awaitRunning('m1', name, 1);
+  const pid = String(task?.Status.ContainerStatus?.PID);
+  return lab.mustExec('w1', 'ps', '-o', 'ppid=', pid);
+}
+
 async function testUpgrade(): Promise<void> {
   const id = (await lab.mustDocker('w1', 'ps', '-q')).trim();
+  const oldShim = await startBeside('first');
+  assert.equal(await startBeside('second'), oldShim);
+  const ids = (await lab.mustDocker('w1', 'ps', '-q')).trim().split('\n');
   const state = (): Promise<string> =>
-    lab.mustDocker('w1', 'inspect', '-f', '{{.State.Status}} {{.State.Pid}}', id);
+    lab.mustDocker('w1', 'inspect', '-f', '{{.State.Status}} {{.State.Pid}}', ...ids);
   const former = await state();
   assert.match(await runningContainerd(), /^1\.7\./);
   await withoutFailedRequests(async () => {
@@ -151,6 +164,9 @@ async function testUpgrade(): Promise<void> {
     await lab.mustDocker('w1', 'run', '--rm', baseImage, 'true');
   });
   assert.equal(await state(), former);
+  for (const each of ids) await lab.mustDocker('w1', 'exec', each, 'true');
+  assert.notEqual(await startBeside('third'), oldShim);
+  await assertDefaultRuntime(lab, 'w1');
 }
 
 async function testChanges(): Promise<void> {
@@ -194,7 +210,10 @@ describe('two hosts with Debian testing', () => {
   test('the recommended packages → have each program that is not optional', testTable);
   test('init and join → both nodes are ready', testJoin);
   test('a stack that builds on a pulled image → each node serves its route', testDeploy);
-  test('containerd 1.7 is upgraded → the task runs on, and no request fails', testUpgrade);
+  test(
+    'containerd 1.7 is upgraded → tasks run on, also in a shared shim, and no request fails',
+    testUpgrade,
+  );
   test('the stack scales and gets a new build → no request fails', testChanges);
   test("the builds' sandbox lacks a program → doctor and the build name it", testBrokenSandbox);
   test('buildah is missing → the build says so', testWithoutBuildah);
