@@ -7,7 +7,7 @@
 const keywords = new Set('! { } do done elif else fi if then until while'.split(' '));
 /** Built into both dash and bash, or the head of a compound command. */
 const builtins = new Set([
-  ...': [ break cd command continue echo exec exit export false kill printf pwd read'.split(' '),
+  ...'. : [ break cd command continue echo exec exit export false kill printf pwd read'.split(' '),
   ...'return set shift test trap true umask unset wait [[ case esac for'.split(' '),
 ]);
 

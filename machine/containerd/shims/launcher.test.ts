@@ -37,29 +37,27 @@ async function node(t: TestContext) {
 
 test("launcher: a later member of a group → the first one's answer, without the real shim", async (t) => {
   const { answers, launcher, bundle, call } = await node(t);
-  const first = await launcher.recording('1', 'a', () => call('a', 'start'));
+  const [first, answer] = await launcher.recording('a', () => call('a', 'start'));
   assert.deepEqual(first, { status: 0, output: '\b\0\na', isReal: true });
   assert.equal(readFileSync(bundle('a', 'called'), 'utf8'), '-id a start\n');
   rmSync(bundle('a'), { recursive: true });
-  const second = await launcher.repeating('1', 'b', () => call('b', 'start'));
+  const second = await launcher.repeating('b', answer, () => call('b', 'start'));
   assert.deepEqual(second, { ...first, isReal: false });
   assert.equal(readFileSync(bundle('b', 'address'), 'utf8'), 'unix://a');
-  await launcher.forget('1');
   assert.deepEqual(readdirSync(answers), []);
 });
 
-test('launcher: no group, a lost record or another action → the real shim', async (t) => {
+test('launcher: no group, or another action → the real shim', async (t) => {
   const { launcher, call } = await node(t);
-  await launcher.recording('1', 'a', () => call('a', 'start'));
+  const [, answer] = await launcher.recording('a', () => call('a', 'start'));
   assert.equal((await call('b', 'start')).output, '\b\0\nb');
-  assert.equal((await launcher.repeating('2', 'c', () => call('c', 'start'))).output, '\b\0\nc');
-  assert.ok((await launcher.repeating('1', 'd', () => call('d', '-info'))).isReal);
+  assert.ok((await launcher.repeating('d', answer, () => call('d', '-info'))).isReal);
 });
 
 test('launcher: the real shim fails → its code and its message', async (t) => {
   const { launcher, bundle, call } = await node(t);
   writeFileSync(bundle('a', 'fails'), '');
-  const { status, output } = await launcher.recording('1', 'a', () => call('a', 'start'));
+  const [{ status, output }] = await launcher.recording('a', () => call('a', 'start'));
   assert.deepEqual([status, output], [3, 'refused\n']);
 });
 

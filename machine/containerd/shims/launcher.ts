@@ -3,8 +3,9 @@
  * containerd's protocol for shims, in which `start` may answer with the address of a shim that runs
  * already, and `delete` cleans up what a shim has left. In any other case, it runs the real program.
  */
-import { access, constants, mkdir, rm, symlink, unlink } from 'node:fs/promises';
+import { access, constants, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { unlessMissing } from '#lib/errors';
 import { type Script, sh } from '#lib/process/script';
 import { quote } from '#lib/text/shell-quote';
 import { installScript } from '../scripts.ts';
@@ -14,9 +15,10 @@ const runtimeRoot = '/run/containerd/runc';
 
 /**
  * The working directory is the container's bundle, which is named after it. If `answers` has a
- * directory of that name, the script records there what the real program answers, or repeats the
- * record. It does not parse the answer, whose form depends on containerd's version. containerd 1.x
- * finds its shims again by the file `address`, so the record includes that.
+ * directory of that name, the script records there what the real program answers. If it has a file,
+ * the script runs its commands, which repeat such an answer. Nothing parses the answer, whose form
+ * depends on containerd's version. containerd 1.x finds its shims again by the file `address`, so
+ * the record includes that.
  *
  * containerd also calls `delete` after a shim has removed the container itself. Then the runtime's
  * state is gone, and the root is unmounted.
@@ -28,12 +30,9 @@ record=${quote(answers)}/$id
 state=${quote(stateRoot)}
 for action; do :; done
 
-if [ "$action" = start ] && [ -s "$record/answer" ]; then
-  if [ -e "$record/address" ]; then
-    read -r address <"$record/address"
-    printf %s "$address" >address || exit
-  fi
-  exec cat "$record/answer"
+if [ "$action" = start ] && [ -f "$record" ]; then
+  . "$record"
+  exit
 fi
 if [ "$action" = delete ] && [ -d "$state" ] && [ ! -e "$state/$id" ]; then
   for entry in rootfs/*; do [ "$entry" != 'rootfs/*' ] || exit 0; done
@@ -67,7 +66,7 @@ export class Launcher {
     this.#place = place;
   }
 
-  /** Returns the script's path. Call it before the other methods: it drops all records. */
+  /** Returns the script's path. Call it before the other methods: it drops the records of earlier processes. */
   async install(): Promise<string> {
     const { scripts, answers, namespace } = this.#place;
     await rm(answers, { recursive: true, force: true });
@@ -78,29 +77,36 @@ export class Launcher {
     return path;
   }
 
-  /** While `create` runs, the container gets a new shim, whose answer is recorded under `name`. */
-  async recording<T>(name: string, id: string, create: () => Promise<T>): Promise<T> {
-    await mkdir(this.#recordOf(name));
-    return this.repeating(name, id, create);
+  /** Gives the container a new shim. Also returns the commands that repeat that shim's answer. */
+  recording<T>(id: string, create: () => Promise<T>): Promise<readonly [T, Script]> {
+    return this.#withRecord(id, async (record) => {
+      await mkdir(record);
+      const created = await create();
+      const address = await unlessMissing(readFile(join(record, 'address')));
+      const writing = address === undefined ? '' : `${printing(address)} >address && `;
+      return [created, sh`${writing}${printing(await readFile(join(record, 'answer')))}\n`];
+    });
   }
 
-  /** While `create` runs, the container gets the shim whose answer is recorded under `name`. */
-  async repeating<T>(name: string, id: string, create: () => Promise<T>): Promise<T> {
-    const link = join(this.#place.answers, id);
-    await symlink(this.#recordOf(name), link);
+  /** Gives the container the shim whose answer `recording` has returned. */
+  repeating<T>(id: string, answer: Script, create: () => Promise<T>): Promise<T> {
+    return this.#withRecord(id, async (record) => {
+      await writeFile(record, answer);
+      return create();
+    });
+  }
+
+  async #withRecord<T>(id: string, use: (record: string) => Promise<T>): Promise<T> {
+    const record = join(this.#place.answers, id);
     try {
-      return await create();
+      return await use(record);
     } finally {
-      await unlink(link);
+      await rm(record, { recursive: true, force: true });
     }
   }
+}
 
-  forget(name: string): Promise<void> {
-    return rm(this.#recordOf(name), { recursive: true, force: true });
-  }
-
-  /** No container's id begins with a dot. */
-  #recordOf(name: string): string {
-    return join(this.#place.answers, `.${name}`);
-  }
+/** A command that prints any bytes, and starts no program. */
+function printing(bytes: Uint8Array): string {
+  return `printf '${[...bytes].map((byte) => `\\${byte.toString(8)}`).join('')}'`;
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { nullLogger } from '#lib/log';
+import { sh } from '#lib/process/script';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { runs } from '#test/support/runs';
 import { requestOf } from '../../runtime/testing/runtime-suite.ts';
@@ -19,7 +20,6 @@ interface ModelShim {
 function node(step: (id: string) => Promise<unknown> = async () => {}) {
   const clock = new FakeClock();
   const shims: ModelShim[] = [];
-  const records = new Map<string, ModelShim>();
   const links = new Map<string, ModelShim | undefined>();
   const disk = { isFull: false };
   const addShim = (): ModelShim => {
@@ -27,21 +27,20 @@ function node(step: (id: string) => Promise<unknown> = async () => {}) {
     shims.push(shim);
     return shim;
   };
-  const repeating = <T>(name: string, id: string, create: () => Promise<T>): Promise<T> => {
-    links.set(id, records.get(name));
-    return create();
-  };
   const groups = new ShimGroups({
     ...{ clock, logger: nullLogger, parentOf: (pid) => pid },
     runsInstalledProgram: (pid) => shims[pid - 1]?.hasExited === false && !shims[pid - 1]?.isOutdated,
     launcher: {
       install: async () => (disk.isFull ? assert.fail('no space') : '/launcher'),
-      recording: (name, id, create) => {
-        records.set(name, addShim());
-        return repeating(name, id, create);
+      recording: async (id, create) => {
+        const shim = addShim();
+        links.set(id, shim);
+        return [await create(), sh`${shims.indexOf(shim)}`];
       },
-      repeating,
-      forget: async (name) => void records.delete(name),
+      repeating: (id, answer, create) => {
+        links.set(id, shims[Number(answer)]);
+        return create();
+      },
     },
   });
   const shimOf = (id: string) => shims.find(({ containers }) => containers.has(id));
@@ -63,7 +62,7 @@ function node(step: (id: string) => Promise<unknown> = async () => {}) {
     if (shim?.containers.size === 0) shim.hasExited = true;
   };
   const live = () => shims.filter(({ hasExited }) => !hasExited);
-  return { clock, disk, records, live, shimOf, start, remove };
+  return { clock, disk, live, shimOf, start, remove };
 }
 
 const web = (slot: number): Replica => ({ stack: 'shop', serviceId: 'web', slot });
@@ -125,7 +124,7 @@ const change = fc.record({
 test('shim groups: any changes in any order → no shim has all replicas, mixes stacks or loses a start', async () => {
   const rounds = fc.array(change, { maxLength: 8 });
   const property = fc.asyncProperty(fc.scheduler(), rounds, async (scheduler, changes) => {
-    const { records, live, start, remove } = node(() => scheduler.schedule(Promise.resolve()));
+    const { live, start, remove } = node(() => scheduler.schedule(Promise.resolve()));
     const running = new Map<string, string[]>();
     let count = 0;
     for (const { service, replicas, replaced, order } of changes) {
@@ -152,7 +151,7 @@ test('shim groups: any changes in any order → no shim has all replicas, mixes 
       }
     }
     await scheduler.waitFor(Promise.all([...running.values()].flat().map(remove)));
-    assert.deepEqual([live().length, records.size], [0, 0]);
+    assert.deepEqual(live(), []);
   });
   await fc.assert(property, { seed: 1, numRuns: runs(2_000) });
 });

@@ -5,6 +5,7 @@
 import { type Clock, within } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
+import type { Script } from '#lib/process/script';
 import { isNativeRuntime, plainRuntime } from '#model/service/runtimes';
 import type { ContainerRequest, Replica } from '../../runtime/types.ts';
 import { chooseGroup, type Group, sharingReplica } from './grouping.ts';
@@ -17,14 +18,12 @@ export const creationSlowMs = 3_000;
 type Create = (runtimePath: string) => Promise<{ readonly pid: number }>;
 
 interface OpenGroup extends Group {
-  /** No other group has had it. */
-  readonly name: string;
   readonly members: Map<string, Replica>;
   admissions: number;
   isBusy: boolean;
   isClosed: boolean;
-  /** 0 until the first container is created. */
-  shimPid: number;
+  /** Undefined until the first container is created. */
+  shim?: { readonly pid: number; readonly answer: Script };
   /** Resolves when the last creation has ended. */
   created: Promise<unknown>;
 }
@@ -32,7 +31,7 @@ interface OpenGroup extends Group {
 export interface ShimGroupsDeps {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly launcher: Pick<Launcher, 'install' | 'recording' | 'repeating' | 'forget'>;
+  readonly launcher: Pick<Launcher, 'install' | 'recording' | 'repeating'>;
   parentOf(pid: number): number;
   runsInstalledProgram(pid: number): boolean;
 }
@@ -40,7 +39,6 @@ export interface ShimGroupsDeps {
 export class ShimGroups {
   readonly #deps: ShimGroupsDeps;
   readonly #groups = new Set<OpenGroup>();
-  #groupCount = 0;
   #launcherPath: Promise<string> | undefined;
   /** Resolves when a group becomes idle or is closed. */
   #changed = Promise.withResolvers<void>();
@@ -74,7 +72,7 @@ export class ShimGroups {
     for (;;) {
       const choice = chooseGroup(this.#groups, replica);
       if (choice === 'wait') await this.#changed.promise;
-      else if (choice !== 'new' && !this.#deps.runsInstalledProgram(choice.shimPid)) {
+      else if (choice !== 'new' && !this.#deps.runsInstalledProgram(choice.shim?.pid ?? 0)) {
         // The shim has died, or an upgrade has outdated it.
         choice.isClosed = true;
       } else {
@@ -91,13 +89,14 @@ export class ShimGroups {
   async leave(id: string): Promise<void> {
     const group = this.#groups.values().find(({ members }) => members.has(id));
     if (group === undefined) return;
-    await Promise.all([group.created, this.#drop(group, id)]);
+    this.#drop(group, id);
+    await group.created;
   }
 
   #addGroup({ stack }: Replica): OpenGroup {
     const group = {
-      ...{ name: String(++this.#groupCount), stack, members: new Map(), admissions: 0 },
-      ...{ isBusy: false, isClosed: false, shimPid: 0, created: Promise.resolve() },
+      ...{ stack, members: new Map(), admissions: 0 },
+      ...{ isBusy: false, isClosed: false, created: Promise.resolve() },
     };
     this.#groups.add(group);
     return group;
@@ -109,21 +108,27 @@ export class ShimGroups {
     replica: Replica,
     create: () => ReturnType<Create>,
   ): Promise<void> {
-    const { clock, launcher, parentOf } = this.#deps;
-    const isFirst = group.admissions++ === 0;
+    group.admissions++;
     group.members.set(id, replica);
     group.isBusy = true;
-    const creating = launcher[isFirst ? 'recording' : 'repeating'](group.name, id, create);
+    const creating = this.#createIn(group, id, create);
     group.created = Promise.allSettled([creating]);
+    if ((await within(this.#deps.clock, creationSlowMs, group.created)) === undefined) {
+      group.isClosed = true;
+      this.#announce();
+    }
+    return creating;
+  }
+
+  async #createIn(group: OpenGroup, id: string, create: () => ReturnType<Create>): Promise<void> {
+    const { launcher, parentOf } = this.#deps;
     try {
-      if ((await within(clock, creationSlowMs, creating)) === undefined) {
-        group.isClosed = true;
-        this.#announce();
-      }
-      const { pid } = await creating;
-      group.shimPid ||= parentOf(pid);
+      if (group.shim === undefined) {
+        const [{ pid }, answer] = await launcher.recording(id, create);
+        group.shim = { pid: parentOf(pid), answer };
+      } else await launcher.repeating(id, group.shim.answer, create);
     } catch (error) {
-      await this.#drop(group, id);
+      this.#drop(group, id);
       throw error;
     } finally {
       group.isBusy = false;
@@ -131,11 +136,9 @@ export class ShimGroups {
     }
   }
 
-  async #drop(group: OpenGroup, id: string): Promise<void> {
+  #drop(group: OpenGroup, id: string): void {
     group.members.delete(id);
-    if (group.members.size > 0) return;
-    this.#groups.delete(group);
-    await this.#deps.launcher.forget(group.name);
+    if (group.members.size === 0) this.#groups.delete(group);
   }
 
   #announce(): void {
