@@ -8,9 +8,11 @@ import { waitFor } from '../support/wait.ts';
 
 const starts = Number(process.env.SHOAL_CHURN_STARTS ?? 1_000);
 /** The replicas of each service. The last service has a volume. */
-const stack = { web: 40, api: 6, cron: 1, db: 3 };
+const stack = { web: 80, api: 12, cron: 2, db: 6 };
 const startsPerRound = Object.values(stack).reduce((sum, count) => sum + count);
 const deadlineMs = 180_000;
+/** containerd pauses 500 times as long as its last collection took. */
+const garbageMs = 900_000;
 
 const lab = new Lab();
 const random = seededRandom(1);
@@ -50,17 +52,17 @@ async function killAt(isDue: (running: number) => boolean): Promise<void> {
   await lab.lab('start', 'w1');
 }
 
-async function runRound(round: number): Promise<void> {
+async function runRound(round: number, killed?: 'in starts' | 'in removals'): Promise<void> {
   const names = Object.keys(stack).map((name) => `${name}${round}`);
-  const [threshold, phase] = [random.integer(startsPerRound), round % 2];
+  const threshold = random.integer(startsPerRound);
   await deploy(round);
-  if (round > 0 && phase === 0) await killAt((running) => running >= threshold);
+  if (killed === 'in starts') await killAt((running) => running >= threshold);
   for (const [index, count] of Object.values(stack).entries()) {
     await lab.awaitRunning('m1', names[index] ?? '', count, deadlineMs);
   }
   await assertDefaultRuntime(lab, 'w1');
   for (const name of names) await lab.http('m1', 'DELETE', `/services/${name}`);
-  if (phase === 1) await killAt((running) => running <= threshold);
+  if (killed === 'in removals') await killAt((running) => running <= threshold);
   await waitFor(
     'no container is left',
     deadlineMs,
@@ -68,11 +70,11 @@ async function runRound(round: number): Promise<void> {
   );
 }
 
-/** Logs of removed tasks and anonymous volumes are kept on purpose. */
+/** Leaves out what is kept on purpose: logs of removed tasks, volumes, and the node's own records. */
 async function inventory(): Promise<string[]> {
   const script = `ps -e -o args= | grep '^[^ ]*containerd-shim\\|^[^ ]*c\\?runc\\? '
     cut -d ' ' -f 5 /proc/self/mountinfo
-    find /run "$0" -name container-logs -prune -o -name volumes -prune -o -print
+    find /run "$0" | grep -vE "^$0/(container-logs|volumes|usage|network/tables)"
     find /sys/fs/cgroup -type d -path "*/$1/w1/*"`;
   const words = [lab.path('w1', 'data'), await labCgroup()];
   return (await lab.exec('w1', 'sh', '-c', script, ...words)).stdout.split('\n');
@@ -86,8 +88,13 @@ async function labCgroup(): Promise<string> {
 test(`${starts} starts and removals with killed daemons → no shim, mount or file is left`, async () => {
   await runRound(0);
   const known = new Set(await inventory());
-  for (let round = 1; round <= starts / startsPerRound; round++) await runRound(round);
-  await waitFor('nothing is left', deadlineMs, async () => {
+  const rounds = Math.ceil(starts / startsPerRound);
+  for (let round = 1; round <= rounds; round++) {
+    await runRound(round, round % 2 === 0 ? 'in starts' : 'in removals');
+  }
+  // A killed containerd forgets that it has garbage, until the next removal.
+  await runRound(rounds + 1);
+  await waitFor('nothing is left', garbageMs, async () => {
     assert.deepEqual(
       (await inventory()).filter((line) => !known.has(line)),
       [],
