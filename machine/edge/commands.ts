@@ -6,8 +6,8 @@ import {
   type Features,
   serverArguments,
 } from './config.ts';
-import { type Layout, type MapFile, mapFiles, serversOf } from './layout.ts';
-import { slotOf } from './slots.ts';
+import { type Layout, type MapFile, mapFiles, type Pool, serversOf } from './layout.ts';
+import { slotName, slotOf } from './slots.ts';
 
 export interface Command {
   readonly line: string;
@@ -72,9 +72,7 @@ export function commandsFor(change: Change): Command[] {
       .filter(([server, weight]) => isWanted(before.get(server) ?? weight, weight))
       .map(([server, weight]) => setWeight(server, weight));
   return [
-    ...[...after].flatMap(([server, weight]) =>
-      before.has(server) ? [] : addServer(server, weight, change),
-    ),
+    ...[...next.pools.values()].flatMap((pool) => addServers(pool, before, change)),
     ...reweighted((from, to) => to > from),
     ...[...next.certificates].flatMap(([host, digest]) =>
       served.certificates.get(host) === digest ? [] : putCertificate(host, change),
@@ -121,14 +119,20 @@ export function hasSucceeded({ success }: Command, answer: string): boolean {
   return success === undefined ? answer.trim() === '' : success.test(answer);
 }
 
-function addServer(server: string, weight: number, { retired, features }: Change): Command[] {
-  const rest = serverArguments(server.slice(server.indexOf('/') + 1), weight, features);
-  return [
-    retired.has(server)
-      ? setWeight(server, weight)
-      : { line: `${experimental} add server ${server} ${rest}`, success: /New server registered/ },
-    { line: `set server ${server} state ready` },
-  ];
+function addServers(
+  { slot, kind, servers }: Pool,
+  before: ReadonlyMap<string, number>,
+  { retired, features }: Change,
+): Command[] {
+  return [...servers].flatMap(([name, weight]) => {
+    const server = `${slotName(slot)}/${name}`;
+    if (before.has(server)) return [];
+    const line = `${experimental} add server ${server} ${serverArguments(name, weight, kind, features)}`;
+    return [
+      retired.has(server) ? setWeight(server, weight) : { line, success: /New server registered/ },
+      { line: `set server ${server} state ready` },
+    ];
+  });
 }
 
 function setWeight(server: string, weight: number): Command {

@@ -17,9 +17,11 @@ import {
   questionRules,
   type RuleSettings,
   requestRules,
+  shareWhileBusy,
+  youngPoolName,
 } from './rules.ts';
 import { hopSocket, hopsStore, hopsTable, keyedServerLines, keyFormat } from './second-hop.ts';
-import { type SlotKind, slotKinds, slotName } from './slots.ts';
+import { isYoung, type SlotKind, slotKinds, slotName } from './slots.ts';
 import { type Scheme, schemes } from './types.ts';
 
 export const configFile = 'haproxy.cfg';
@@ -90,8 +92,8 @@ export function settingsDigest(settings: Settings): string {
       fixedSections(settings),
       scripts,
       slotLines(settings),
-      idleArguments,
-      poolName,
+      usualPool,
+      youngPool,
     ]),
   );
 }
@@ -110,19 +112,33 @@ export function certificateLine(host: string): string {
 }
 
 /**
- * HAProxy 2.6 keeps no idle connection to an added server without these. Idle connections go within
- * seconds, because some servers need a process for each.
+ * HAProxy 2.6 keeps no idle connection to an added server without these limits. Idle connections go
+ * within seconds, because some servers need a process for each.
  */
-const idleArguments = 'pool-max-conn -1 pool-purge-delay 1s';
+const usualPool = { name: poolName, limits: 'pool-max-conn -1 pool-purge-delay 1s' };
+/**
+ * Connections that are too old, or were never to be shared, are useless and must go soon. Until then
+ * they would fill the pool, and HAProxy would close the young ones instead.
+ */
+const youngPool = {
+  name: youngPoolName,
+  limits: 'pool-max-conn -1 pool-purge-delay 100ms pool-low-conn 500',
+};
 
 /** What follows the name of a server, in the configuration and in `add server`. */
-export function serverArguments(name: string, weight: number, features: Features): string {
+export function serverArguments(
+  name: string,
+  weight: number,
+  kind: SlotKind,
+  features: Features,
+): string {
+  const pool = isYoung(kind) ? youngPool : usualPool;
   const { address, source, link } = parseServerName(name);
   // Tasks have no names that a certificate could be checked against.
   const tls = 'ssl verify none sni var(txn.host) alpn h2,http/1.1';
   const links: Record<Link, string[]> = {
     // Without TLS, `sni` only names the pool.
-    h1: [`${features.hasPoolNames ? 'pool-conn-name' : 'sni'} ${poolName}`],
+    h1: [`${features.hasPoolNames ? 'pool-conn-name' : 'sni'} ${pool.name}`],
     h2: [h2Arguments(features)],
     tls: [tls],
     'proxy-http': ['send-proxy-v2'],
@@ -130,7 +146,7 @@ export function serverArguments(name: string, weight: number, features: Features
     'proxy-tcp': ['send-proxy-v2'],
   };
   return [
-    `${address} weight ${weight} ${idleArguments}`,
+    `${address} weight ${weight} ${pool.limits}`,
     ...(source === '' ? [] : [`source ${source}`]),
     ...links[link],
   ].join(' ');
@@ -227,8 +243,8 @@ function defaultLines({ hasIdleClose }: Settings): string[] {
   return [
     'mode http',
     ...connectionLines,
-    // Only slots that may repeat a request keep idle connections. A task may close one at any moment,
-    // and the proxy cannot tell whether a request that was on its way has run.
+    // A task may close an idle connection at any moment, and the proxy cannot tell whether a request
+    // that was on its way has run. So a slot keeps none unless it says otherwise.
     'http-reuse never',
     'max-session-srv-conns 0',
     'retry-on conn-failure',
@@ -332,6 +348,8 @@ const compressedTypes = [
 
 function slotLines({ hasFilters }: Settings): Readonly<Record<SlotKind, readonly string[]>> {
   const once = [useServer, ...(hasFilters ? [useFilter] : [])];
+  // Without the filter, clients repeat a request that was dropped on a reused connection.
+  const young = hasFilters ? [shareWhileBusy, ...once, 'http-reuse always'] : once;
   const repeating = [useServer, 'http-reuse always', 'retry-on conn-failure empty-response'];
   const gzip = [
     'filter compression',
@@ -341,6 +359,8 @@ function slotLines({ hasFilters }: Settings): Readonly<Record<SlotKind, readonly
   return {
     plain: once,
     gzip: [...once, ...gzip],
+    'young-plain': young,
+    'young-gzip': [...young, ...gzip],
     'safe-plain': repeating,
     'safe-gzip': [...repeating, ...gzip],
     login: [...repeating, 'timeout server 10s'],
@@ -355,7 +375,7 @@ function slotSections(settings: Settings, { slots, pools }: Layout): string[] {
     section(`backend ${slotName(slot)}${kind === 'tcp' ? ' from tcp' : ''}`, [
       ...lines[kind],
       ...[...(servers.get(slot) ?? [])].map(
-        ([name, weight]) => `server ${name} ${serverArguments(name, weight, settings)}`,
+        ([name, weight]) => `server ${name} ${serverArguments(name, weight, kind, settings)}`,
       ),
     ]);
   return slotKinds.flatMap((kind) =>

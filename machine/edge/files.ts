@@ -5,6 +5,7 @@ import { unlessMissing } from '#lib/errors';
 import { CertificateFiles } from './certificates.ts';
 import { certificateDirectory, jailDirectory } from './config.ts';
 import type { Layout } from './layout.ts';
+import { withAllKinds } from './slots.ts';
 
 const servedFile = 'served.json';
 /** A daemon that finds another format reloads HAProxy. */
@@ -54,7 +55,9 @@ export class ProxyFiles {
       const saved = JSON.parse(text ?? '', (_, value) =>
         Array.isArray(value?.entries) ? new Map(value.entries) : value,
       ) as { readonly format?: number; readonly served?: Served } | null;
-      return saved?.format === servedFormat ? saved.served : undefined;
+      if (saved?.format !== servedFormat || saved.served === undefined) return undefined;
+      const { layout } = saved.served;
+      return { ...saved.served, layout: { ...layout, slots: withAllKinds(layout.slots) } };
     } catch {
       return undefined;
     }

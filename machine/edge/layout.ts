@@ -143,17 +143,17 @@ const fallbackLinks: Readonly<Record<string, readonly Link[]>> = {
 /** A route has one pool for each. */
 type Use = 'requests' | 'preview' | 'questions';
 
-function kindOf({ options }: EdgeRoute, link: Link, use: Use): SlotKind {
-  if (use === 'questions') return 'login';
-  if (link === 'proxy-tcp') return 'tcp';
-  return options?.compress ? 'gzip' : 'plain';
-}
-
-/** The kind of the route's second slot, for its safe requests. Undefined if it has only one. */
-function safeKindOf({ mayRepeat }: EdgeRoute, link: Link, kind: SlotKind): SlotKind | undefined {
+/** The kinds of the route's slots. A second slot takes the safe requests. */
+function kindsOf(
+  { options, mayRepeat }: EdgeRoute,
+  link: Link,
+  use: Use,
+): readonly [SlotKind, SlotKind?] {
+  if (use === 'questions') return ['login'];
+  if (link === 'proxy-tcp') return ['tcp'];
+  const kind = options?.compress ? 'gzip' : 'plain';
   // `lostRequestChain` recognizes a request to a lost node only in plain HTTP/1.1.
-  if (!mayRepeat || link !== 'h1') return undefined;
-  return kind === 'plain' || kind === 'gzip' ? `safe-${kind}` : undefined;
+  return mayRepeat && link === 'h1' ? [`young-${kind}`, `safe-${kind}`] : [kind];
 }
 
 /** Returns a function that gives a route its slots for one use, and returns the name of the first. */
@@ -173,8 +173,8 @@ function poolAdder(
       pools.set(key, { slot, kind, route: route.host + route.path, servers });
       return slotName(slot);
     };
-    const kind = kindOf(route, link, use);
-    const [name, safeKind] = [take(kind), safeKindOf(route, link, kind)];
+    const [kind, safeKind] = kindsOf(route, link, use);
+    const name = take(kind);
     for (const [lot, backend] of route.lots.entries())
       entries.set(`${lot}:${name}`, serverName(backend, link));
     if (safeKind !== undefined) entries.set(`${name}:safe`, take(safeKind));

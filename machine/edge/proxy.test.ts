@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { bitsOf, ipBlockHas } from '#lib/ip/ip-block';
+import { fallbackHosts } from '#model/edge/fallback';
 import { RouteOptions } from '#proto/gen/shoal';
 import { accept } from './accept.ts';
 import { bundleOf } from './certificates.ts';
@@ -12,6 +13,7 @@ import { parseProcesses } from './master.ts';
 import { hexPrefixes } from './option-entries.ts';
 import { Program } from './program.ts';
 import { backendOf, certificateFor, desiredOf, routeOf } from './testing/samples.ts';
+import type { EdgeRoute } from './types.ts';
 
 const features = { hasIdleClose: true, hasWebSocketOption: true, hasPoolNames: true };
 const certificates = new Map<string, string>();
@@ -131,10 +133,25 @@ test('commands: two tasks swap their weights → one rises before the other fall
   assert.deepEqual(
     commandsFor({ served, next, ...rest }).map(({ line }) => line.replace(/:\S+/, '')),
     ['green weight 1', 'blue weight 0'].flatMap((change) =>
-      [0, empty.slots['safe-plain'].first].map((slot) => `set server r${slot}/${change}`),
+      (['young-plain', 'safe-plain'] as const).map(
+        (kind) => `set server r${empty.slots[kind].first}/${change}`,
+      ),
     ),
   );
   assert.deepEqual(commandsFor({ served, next: served, ...rest }), []);
+});
+
+test('layout: h2c, TLS, the opt-out and the fallback → no slot that shares connections', () => {
+  const kindsOf = (host: string, rest?: Partial<EdgeRoute>): string[] => {
+    const { pools } = freshLayout({ ...nothing, routes: [routeOf(host, [], rest)] });
+    return [...pools.values()].map(({ kind }) => kind);
+  };
+  assert.deepEqual(kindsOf('a'), ['young-plain', 'safe-plain']);
+  assert.deepEqual(kindsOf('a', { isH2c: true }), ['plain']);
+  assert.deepEqual(kindsOf('a', { options: RouteOptions.create({ isTls: true }) }), ['plain']);
+  assert.deepEqual(kindsOf('a', { mayRepeat: false }), ['plain']);
+  assert.deepEqual(kindsOf(fallbackHosts.http), ['plain']);
+  assert.deepEqual(kindsOf(fallbackHosts.https), ['plain', 'tcp']);
 });
 
 test('layout: the options of a held route change → the slots of waiting requests get the next task', async () => {

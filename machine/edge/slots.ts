@@ -5,15 +5,27 @@
 
 /**
  * `gzip` compresses, `login` takes the questions of `login.ts`, `tcp` leads to the fallback. The
- * `safe` kinds take the requests that may be repeated.
+ * `safe` kinds take the requests that may be repeated, and the `young` kinds the other requests of the
+ * same routes. The remaining routes have one slot, which shares no connection.
  */
-export const slotKinds = ['plain', 'gzip', 'safe-plain', 'safe-gzip', 'login', 'tcp'] as const;
+export const slotKinds = [
+  'plain',
+  'gzip',
+  'young-plain',
+  'young-gzip',
+  'safe-plain',
+  'safe-gzip',
+  'login',
+  'tcp',
+] as const;
 export type SlotKind = (typeof slotKinds)[number];
 
 /** An empty slot costs about 8 KiB. */
 export const slotsMin: Readonly<Record<SlotKind, number>> = {
-  plain: 128,
-  gzip: 32,
+  plain: 32,
+  gzip: 8,
+  'young-plain': 128,
+  'young-gzip': 32,
   'safe-plain': 128,
   'safe-gzip': 32,
   login: 8,
@@ -23,6 +35,11 @@ export const slotsMin: Readonly<Record<SlotKind, number>> = {
 /** Whether the slot keeps its connections to tasks, and repeats a request that got no answer. */
 export function isRepeating(kind: SlotKind): boolean {
   return kind === 'safe-plain' || kind === 'safe-gzip' || kind === 'login';
+}
+
+/** Whether the slot's requests run once, and share young connections while it is busy. */
+export function isYoung(kind: SlotKind): boolean {
+  return kind === 'young-plain' || kind === 'young-gzip';
 }
 
 export interface SlotRange {
@@ -43,6 +60,12 @@ export function freshRanges(needed: readonly SlotKind[]): SlotRanges {
     return [kind, { first, count: end - first, next: first }];
   });
   return Object.fromEntries(ranges);
+}
+
+/** A worker that an earlier version has started may lack a kind. A route that needs it causes a reload. */
+export function withAllKinds(ranges: Partial<SlotRanges>): SlotRanges {
+  const all = slotKinds.map((kind) => [kind, ranges[kind] ?? { first: 0, count: 0, next: 0 }]);
+  return Object.fromEntries(all);
 }
 
 /** The next slot of the range that is not `taken`. Undefined if there is none. */

@@ -29,7 +29,7 @@ export interface EdgeRoute {
   readonly path: string;
   readonly isH2c: boolean;
   readonly allowsHttp: boolean;
-  /** Whether GET, HEAD and OPTIONS without a body may run twice, and so may share connections. */
+  /** Whether GET, HEAD and OPTIONS without a body may run twice, and any request may share connections. */
   readonly mayRepeat: boolean;
   /** Empty unless a release is under way. */
   readonly previewToken: string;

@@ -160,8 +160,8 @@ test('edge: more routes than slots → one reload, and all are served', options,
   const { backend } = await startApp(t, 'app');
   for (const [count, reloads] of [
     [1, 0],
-    [slotsMin.plain / 2, 0],
-    [slotsMin.plain + 1, 1],
+    [slotsMin['young-plain'] / 2, 0],
+    [slotsMin['young-plain'] + 1, 1],
   ] as const) {
     const routes = Array.from({ length: count }, (_, n) => routeOf(`h${n}.test`, [backend]));
     await edge.proxy.apply(desiredOf(routes));

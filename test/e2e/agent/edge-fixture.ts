@@ -208,6 +208,37 @@ export class Edge {
   }
 }
 
+export type Client = (target: string, call?: Call) => Promise<Answer>;
+
+/** HAProxy treats the first request of a connection, later ones and HTTP/2 differently. */
+export function clientsOf(
+  t: TestContext,
+  edge: Edge,
+): Record<'fresh' | 'keptAlive' | 'http2', Client> {
+  const agent = new http.Agent({ keepAlive: true });
+  const session = edge.http2('any.test').on('error', () => undefined);
+  t.after(() => {
+    agent.destroy();
+    session.destroy();
+  });
+  return {
+    fresh: (target, call) => edge.call(target, call),
+    keptAlive: async (target, call) => {
+      await edge.call('h1.test/.shoal/health', { isPlain: true, agent });
+      return edge.call(target, { ...call, isPlain: true, agent });
+    },
+    http2: async (target, call = {}) => {
+      const { host, pathname } = new URL(`https://${target}`);
+      const head = { ':authority': host, ':path': pathname, ':method': call.method ?? 'GET' };
+      const stream = session.request({ ...head, ...call.headers }).end(call.body);
+      const [headers] = (await once(stream, 'response')) as [http.IncomingHttpHeaders];
+      const [body] = await once(stream, 'data');
+      stream.destroy();
+      return { status: Number(headers[':status']), headers, body: String(body) };
+    },
+  };
+}
+
 export interface App {
   readonly backend: EdgeBackend;
   /** `METHOD PATH` of each request. */

@@ -3,19 +3,25 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { Agent, type IncomingHttpHeaders } from 'node:http';
+import { Agent } from 'node:http';
 import { createServer, type Socket } from 'node:net';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { backendOf, desiredOf, routeOf } from '#machine/edge/testing/samples';
 import type { EdgeBackend, EdgeDesired } from '#machine/edge/types';
 import { followedBy, noCounts, sumOf, type TrafficCounts } from '#model/edge/traffic-counts';
 import { waitFor } from '../support/wait.ts';
-import { type Answer, type Call, Edge, listen, startApp, startSilentTask } from './edge-fixture.ts';
+import {
+  type Call,
+  type Client,
+  clientsOf,
+  Edge,
+  listen,
+  startApp,
+  startSilentTask,
+} from './edge-fixture.ts';
 
 const options = { skip: process.getuid?.() === 0 ? false : 'needs root', timeout: 120_000 };
 const method = 'POST';
-
-type Client = (target: string, call?: Call) => Promise<Answer>;
 
 /** The task speaks HTTP/1.1 for `h1.test`, and h2c for `h2.test`. */
 function serving(backend: EdgeBackend, rest: Partial<EdgeDesired> = {}): EdgeDesired {
@@ -23,32 +29,6 @@ function serving(backend: EdgeBackend, rest: Partial<EdgeDesired> = {}): EdgeDes
     routeOf(host, [backend], { allowsHttp: true, isH2c: host === 'h2.test' }),
   );
   return desiredOf(routes, rest);
-}
-
-/** HAProxy treats the first request of a connection, later ones and HTTP/2 differently. */
-function clientsOf(t: TestContext, edge: Edge): Record<'fresh' | 'keptAlive' | 'http2', Client> {
-  const agent = new Agent({ keepAlive: true });
-  const session = edge.http2('any.test').on('error', () => undefined);
-  t.after(() => {
-    agent.destroy();
-    session.destroy();
-  });
-  return {
-    fresh: (target, call) => edge.call(target, call),
-    keptAlive: async (target, call) => {
-      await edge.call('h1.test/.shoal/health', { isPlain: true, agent });
-      return edge.call(target, { ...call, isPlain: true, agent });
-    },
-    http2: async (target, call = {}) => {
-      const { host, pathname } = new URL(`https://${target}`);
-      const head = { ':authority': host, ':path': pathname, ':method': call.method ?? 'GET' };
-      const stream = session.request({ ...head, ...call.headers }).end(call.body);
-      const [headers] = (await once(stream, 'response')) as [IncomingHttpHeaders];
-      const [body] = await once(stream, 'data');
-      stream.destroy();
-      return { status: Number(headers[':status']), headers, body: String(body) };
-    },
-  };
 }
 
 test('edge: a task drops a request → 502, which no client repeats', options, async (t) => {
@@ -198,23 +178,27 @@ test('edge: many idle connections are stale at once → no GET is lost', options
   assert.equal(edge.reloads, 0);
 });
 
-test('edge: many POSTs → a connection each, and no port stays taken', options, async (t) => {
-  const edge = await Edge.open(t);
-  const app = await startApp(t, 'app');
-  await edge.proxy.apply(desiredOf([routeOf('first.test')]));
-  await edge.proxy.apply(serving(app.backend));
-  const { keptAlive, http2 } = clientsOf(t, edge);
-  const { headers, body } = await keptAlive('h1.test/', { method });
-  assert.deepEqual([JSON.parse(body).connection, headers.connection], ['close', undefined]);
-  for (let n = 0; n < 50; n++) {
-    await http2('h1.test/', { method });
-    await keptAlive('h2.test/', { method });
-  }
-  assert.equal(app.connections, 101);
-  const timeWait = `:${app.backend.port.toString(16).toUpperCase()} 06 `;
-  const taken = readFileSync('/proc/net/tcp', 'utf8').split(timeWait).length - 1;
-  assert.ok(taken < 10, `${taken} ports are in TIME_WAIT`);
-});
+test(
+  'edge: POSTs to a quiet route → a connection each, and no port stays taken',
+  options,
+  async (t) => {
+    const edge = await Edge.open(t);
+    const app = await startApp(t, 'app');
+    await edge.proxy.apply(desiredOf([routeOf('first.test')]));
+    await edge.proxy.apply(serving(app.backend));
+    const { keptAlive, http2 } = clientsOf(t, edge);
+    const { headers, body } = await keptAlive('h1.test/', { method });
+    assert.deepEqual([JSON.parse(body).connection, headers.connection], ['close', undefined]);
+    for (let n = 0; n < 50; n++) {
+      await http2('h1.test/', { method });
+      await keptAlive('h2.test/', { method });
+    }
+    assert.equal(app.connections, 101);
+    const timeWait = `:${app.backend.port.toString(16).toUpperCase()} 06 `;
+    const taken = readFileSync('/proc/net/tcp', 'utf8').split(timeWait).length - 1;
+    assert.ok(taken < 10, `${taken} ports are in TIME_WAIT`);
+  },
+);
 
 test('edge: a request waits → the kernel probes its connection to the task', options, async (t) => {
   const edge = await Edge.open(t);

@@ -41,6 +41,8 @@ export interface Echo {
   readonly task: string;
   readonly url: string;
   readonly headers: Readonly<Record<string, string>>;
+  /** Whether an earlier request has come on the same connection. */
+  readonly isShared: boolean;
 }
 
 function send(what: Ask): http.ClientRequest {
@@ -116,6 +118,8 @@ function http2Visitor({
 export interface Tally {
   requests: number;
   failed: number;
+  /** Successful requests that reached the application on a used connection. */
+  shared: number;
   /** The first failures. */
   readonly failures: string[];
   /** Successful requests, by the version of the application. */
@@ -124,7 +128,7 @@ export interface Tally {
 
 /** Clients that each send one request after the other, and keep their connections open. */
 export class Load {
-  readonly tally: Tally = { requests: 0, failed: 0, failures: [], versions: {} };
+  readonly tally: Tally = { requests: 0, failed: 0, shared: 0, failures: [], versions: {} };
   readonly #clients: Promise<unknown>;
   #left: number;
 
@@ -148,7 +152,8 @@ export class Load {
     const visitor = client.isHttp2 ? http2Visitor(client) : http1Visitor(client);
     while (this.#left-- > 0) {
       try {
-        const { version } = await visitor.echo();
+        const { version, isShared } = await visitor.echo();
+        if (isShared) tally.shared++;
         tally.versions[version] = (tally.versions[version] ?? 0) + 1;
       } catch (error) {
         if (tally.failed++ < failuresKeptMax) tally.failures.push(`${client.gate}: ${error}`);

@@ -10,6 +10,7 @@ import { hostname } from 'node:os';
 const { VERSION = '1', LISTEN_AFTER_MS = '0', FAIL_EVERY = '0', HANG_EVERY = '0' } = process.env;
 const kibibyte = 'x'.repeat(1024);
 const task = hostname();
+const usedSockets = new WeakSet();
 let count = 0;
 
 function askNext(response, then) {
@@ -27,7 +28,10 @@ const server = createServer((request, response) => {
   const waitMs = Number(/[?&]ms=(\d+)/.exec(url)?.[1] ?? 0);
   response.statusCode = ++count % Number(FAIL_EVERY) === 0 ? 500 : 200;
   if (count % Number(HANG_EVERY) === 0) return;
-  const answer = () => response.end(JSON.stringify({ version: VERSION, task, url, headers }));
+  const isShared = usedSockets.has(request.socket);
+  usedSockets.add(request.socket);
+  const answer = () =>
+    response.end(JSON.stringify({ version: VERSION, task, url, headers, isShared }));
   const work = () => (waitMs > 0 ? setTimeout(answer, waitMs) : answer());
   request.resume().on('end', () => (process.env.NEXT ? askNext(response, work) : work()));
 });
