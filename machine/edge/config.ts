@@ -346,10 +346,11 @@ const compressedTypes = [
   'image/svg+xml',
 ];
 
-function slotLines({ hasFilters }: Settings): Readonly<Record<SlotKind, readonly string[]>> {
+function slotLines(settings: Settings): Readonly<Record<SlotKind, readonly string[]>> {
+  const { hasFilters } = settings;
   const once = [useServer, ...(hasFilters ? [useFilter] : [])];
   // Without the filter, clients repeat a request that was dropped on a reused connection.
-  const young = hasFilters ? [shareWhileBusy, ...once, 'http-reuse always'] : once;
+  const young = hasFilters ? [shareWhileBusy(settings), ...once, 'http-reuse always'] : once;
   const repeating = [useServer, 'http-reuse always', 'retry-on conn-failure empty-response'];
   const gzip = [
     'filter compression',

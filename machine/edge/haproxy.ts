@@ -49,6 +49,7 @@ import {
 import { Master } from './master.ts';
 import { probeTask } from './probe.ts';
 import { type MachineSettings, Program, programPaths, readMachineSettings } from './program.ts';
+import { quietPerSecondMax } from './rules.ts';
 import { cutOffCommand } from './second-hop.ts';
 import { slotName, slotOf } from './slots.ts';
 import { Spool } from './spool.ts';
@@ -84,6 +85,8 @@ export interface HaproxyOptions {
   readonly listen?: Listen;
   /** Where to look for the program. */
   readonly programPaths?: readonly string[];
+  /** Above this rate, a route is busy. Tests lower it, so that they need no fast machine. */
+  readonly quietPerSecondMax?: number;
 }
 
 export interface HaproxyDeps extends AccessReaderDeps {
@@ -149,7 +152,8 @@ export class Haproxy implements EdgeProxy {
       const accepted = { ...checked, holds };
       const { trustedProxies } = accepted;
       const hasFallback = accepted.routes.some(isFallback);
-      const settings = { ...this.#machine, ...features, trustedProxies, hasFallback };
+      const rate = { quietPerSecondMax: this.#options.quietPerSecondMax ?? quietPerSecondMax };
+      const settings = { ...this.#machine, ...features, ...rate, trustedProxies, hasFallback };
       if (!isRunning) {
         // Also removes keys that are no longer wanted, should the start fail.
         await this.#end(false);

@@ -42,17 +42,21 @@ export const poolName = 'var(txn.retries),add(1),set-var(txn.retries),mul(txn.ra
 const beginAttempts = ['set-var(txn.retries) int(-1)', 'set-var(txn.random) rand'];
 
 /** Few servers close a connection that has been idle for less than a second. */
-export const youngMs = 500;
-/** Below this rate in one slot, sharing saves too little to risk a request for it. */
-export const busyPerSecondMin = 100;
+const youngMs = 500;
+/** Up to this rate in one slot, sharing saves too little to risk a request for it. */
+export const quietPerSecondMax = 100;
 
 /**
  * Names the pool in a `young` slot. The name has the period in which the attempt is made, so no attempt
  * finds a connection of an earlier period. The random number keeps a request from sharing at all.
  */
 export const youngPoolName = `date(0,ms),div(${youngMs}),add(txn.random)`;
-/** For a `young` slot. A connection that is upgraded never returns to the pool. */
-export const shareWhileBusy = `http-request set-var(txn.random) int(0) if { be_sess_rate gt ${busyPerSecondMin} } !{ req.fhdr(upgrade) -m found }`;
+
+/** For a `young` slot. An upgrade gains nothing, because it keeps its connection. */
+export function shareWhileBusy(settings: RuleSettings): string {
+  const isBusy = `{ be_sess_rate gt ${settings.quietPerSecondMax} }`;
+  return `http-request set-var(txn.random) int(0) if ${isBusy} !{ req.fhdr(upgrade) -m found }`;
+}
 
 const isLeaving = '{ str(leaving),map(node.map) -m found }';
 /** A balancer that passes TCP on keeps its open connections to a node that fails the check. */
@@ -76,6 +80,7 @@ export interface RuleSettings {
   readonly trustedProxies: readonly string[];
   readonly hasFallback: boolean;
   readonly hasFilters: boolean;
+  readonly quietPerSecondMax: number;
 }
 
 export function requestRules(scheme: Scheme, settings: RuleSettings): string[] {

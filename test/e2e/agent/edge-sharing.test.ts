@@ -10,7 +10,6 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { programPaths } from '#machine/edge/program';
-import { busyPerSecondMin } from '#machine/edge/rules';
 import { backendOf, desiredOf, routeOf } from '#machine/edge/testing/samples';
 import type { EdgeBackend, EdgeDesired, EdgeRoute } from '#machine/edge/types';
 import { sumOf } from '#model/edge/traffic-counts';
@@ -23,6 +22,8 @@ const options = { skip: process.getuid?.() === 0 ? false : 'needs root', timeout
 const method = 'POST';
 /** No request may fail against a server that keeps its idle connections for this long. */
 const idleMsMin = 1_000;
+/** A slow machine reaches this rate, too. */
+const quietPerSecondMax = 8;
 
 interface Arrival {
   readonly path: string;
@@ -144,7 +145,10 @@ function untilSharing(task: Task): Promise<unknown> {
 }
 
 test('sharing: a task fails on a used connection → 502, one run, an error', options, async (t) => {
-  const [edge, task] = await Promise.all([Edge.open(t), startTask(t, 'app')]);
+  const [edge, task] = await Promise.all([
+    Edge.open(t, { quietPerSecondMax }),
+    startTask(t, 'app'),
+  ]);
   await edge.proxy.apply(serving([task.backend]));
   const [orders, clients] = [new Orders(t, edge), clientsOf(t, edge)];
   const upload = 'x'.repeat(2e6);
@@ -178,7 +182,10 @@ test('sharing: a task fails on a used connection → 502, one run, an error', op
 });
 
 test('sharing: steady POSTs → none gets an old connection', options, async (t) => {
-  const [edge, task] = await Promise.all([Edge.open(t), startTask(t, 'app', idleMsMin)]);
+  const [edge, task] = await Promise.all([
+    Edge.open(t, { quietPerSecondMax }),
+    startTask(t, 'app', idleMsMin),
+  ]);
   // A server that is added at run time has other defaults than one in the configuration.
   await edge.proxy.apply(desiredOf([routeOf('first.test')]));
   const compressing = { options: RouteOptions.create({ compress: true }) };
@@ -197,7 +204,7 @@ test('sharing: steady POSTs → none gets an old connection', options, async (t)
 });
 
 test('sharing: a busy route → none for its neighbors that must not share', options, async (t) => {
-  const edge = await Edge.open(t);
+  const edge = await Edge.open(t, { quietPerSecondMax });
   const [busy, quiet, never, h2c] = await Promise.all([
     startTask(t, 'busy'),
     startTask(t, 'quiet'),
@@ -216,7 +223,7 @@ test('sharing: a busy route → none for its neighbors that must not share', opt
   while (busy.shared() < 50) {
     await Promise.all(['a', 'never', 'h2c'].map((name) => orders.send(10, `${name}.test`)));
   }
-  for (let n = 0; n < busyPerSecondMin / 2; n++) await orders.send(1, 'quiet.test');
+  for (let n = 0; n < quietPerSecondMax; n++) await orders.send(1, 'quiet.test');
   assert.deepEqual(new Set(orders.outcomes.values()), new Set([200, 'h2c']));
   assert.deepEqual([quiet.shared(), never.shared(), h2c.connections], [0, 0, h2c.seen.length]);
   await waitFor('all are closed', 60_000, async () => busy.sockets.size + quiet.sockets.size === 0);
@@ -229,16 +236,19 @@ test('sharing: an HAProxy without filters → a connection each', options, async
   const script = `#!/bin/sh\n[ "$1" = -vv ] && exec ${real} -v\nexec ${real} "$@"\n`;
   const program = join(folder, 'haproxy');
   await writeFile(program, script, { mode: 0o755 });
-  const [edge, task] = [await Edge.open(t, { programPaths: [program] }), await startTask(t, 'app')];
+  const [edge, task] = [
+    await Edge.open(t, { quietPerSecondMax, programPaths: [program] }),
+    await startTask(t, 'app'),
+  ];
   await edge.proxy.apply(serving([task.backend]));
   const orders = new Orders(t, edge);
-  while (orders.outcomes.size < 4 * busyPerSecondMin) await orders.send(20);
+  while (orders.outcomes.size < 100) await orders.send(20);
   orders.assertAllRanOnce(task);
   assert.equal(task.shared(), 0);
 });
 
 test('sharing: an update, a reload and a hold under load → no POST fails', options, async (t) => {
-  const edge = await Edge.open(t);
+  const edge = await Edge.open(t, { quietPerSecondMax });
   const start = (taskId: string): Promise<Task> => startTask(t, taskId);
   const [first, second, third] = await Promise.all([start('one'), start('two'), start('three')]);
   const stop = async ({ backend, kill }: Task): Promise<void> => {
@@ -270,7 +280,10 @@ test('sharing: an update, a reload and a hold under load → no POST fails', opt
 });
 
 test('sharing: a worker without such slots is adopted → one reload', options, async (t) => {
-  const [edge, task] = await Promise.all([Edge.open(t), startTask(t, 'app')]);
+  const [edge, task] = await Promise.all([
+    Edge.open(t, { quietPerSecondMax }),
+    startTask(t, 'app'),
+  ]);
   await edge.proxy.apply(serving([task.backend], { mayRepeat: false }));
   await edge.restartDaemon();
   const file = join(edge.directory, 'served.json');
@@ -291,7 +304,10 @@ for (const idleMs of [20, idleMsMin]) {
   const outcome = idleMs < idleMsMin ? 'no POST runs twice' : 'no POST fails';
   const title = `sharing: bursts as a task closes connections after ${idleMs} ms → ${outcome}`;
   test(title, { ...options, ...long }, async (t) => {
-    const [edge, task] = await Promise.all([Edge.open(t), startTask(t, 'app', idleMs)]);
+    const [edge, task] = await Promise.all([
+      Edge.open(t, { quietPerSecondMax }),
+      startTask(t, 'app', idleMs),
+    ]);
     await edge.proxy.apply(serving([task.backend]));
     const orders = new Orders(t, edge);
     for (let round = 0; round < 20 || task.shared() === 0; round++) {
