@@ -20,14 +20,16 @@ export interface Frontend {
 }
 
 /** Traefik finds the tasks at their addresses on `ingress`, so both proxies use the same path. */
-const traefikLabels = [
-  'traefik.enable=true',
-  'traefik.swarm.network=ingress',
-  `traefik.http.routers.shop.rule=Host(\`${host}\`)`,
-  'traefik.http.routers.shop.tls=true',
-  'traefik.http.routers.shop.observability.accessLogs=false',
-  'traefik.http.services.shop.loadbalancer.server.port=8080',
-];
+export function traefikLabels(name: string, site: string): string[] {
+  return [
+    'traefik.enable=true',
+    'traefik.swarm.network=ingress',
+    `traefik.http.routers.${name}.rule=Host(\`${site}\`)`,
+    `traefik.http.routers.${name}.tls=true`,
+    `traefik.http.routers.${name}.observability.accessLogs=false`,
+    `traefik.http.services.${name}.loadbalancer.server.port=8080`,
+  ];
+}
 
 export function answers(ask: Ask, periodMs = 100): Promise<unknown> {
   return until({ what: `${ask.host} answers`, deadlineMs: stepMs, periodMs }, () => echo(ask));
@@ -35,7 +37,9 @@ export function answers(ask: Ask, periodMs = 100): Promise<unknown> {
 
 /** Creates the service with one task on each node. */
 export async function startEdge(lab: EdgeLab): Promise<Frontend> {
-  const labels = traefikLabels.map((label) => `--label ${label}`).join(' ');
+  const labels = traefikLabels('shop', host)
+    .map((label) => `--label ${label}`)
+    .join(' ');
   const ports = `--route ${host}:8080 --publish ${publishedPort}:8080`;
   await lab.createApp('shop', `${ports} --replicas ${lab.hosts.length} ${labels}`);
   const ask = { gate: lab.gate('m1', 443), host, ca: await lab.mustShoal('m1', 'route ca') };

@@ -14,15 +14,27 @@ export const protocols = {
   'HTTP/2': ['--clients=4', '--max-concurrent-streams=8'],
 } as const;
 
-/** The flags for a POST with a small body. */
-export function postFlags(lab: EdgeLab): string[] {
+/** The flag for a POST with a small body. */
+export function postFlag(lab: EdgeLab): string {
   const file = join(lab.directory, 'order');
   writeFileSync(file, 'order');
-  return [...protocols['HTTP/1.1'], `--data=${file}`];
+  return `--data=${file}`;
 }
 
 /** A number of requests, and their flags of h2load. */
 export type Batch = readonly [requests: number, flags: readonly string[]];
+
+/** Sends the batch to the proxy on m1, and returns the number of answers with a status of 2xx. */
+export async function successesOf(
+  lab: EdgeLab,
+  { port }: Frontend,
+  site: string,
+  [requests, flags]: Batch,
+): Promise<number> {
+  const target = [`--connect-to=${lab.address('m1')}:${port}`, `https://${site}:${port}/1k`];
+  const output = await lab.mustExec('switch', 'h2load', `-n${requests}`, ...flags, ...target);
+  return Number(/status codes: (\d+) 2xx/.exec(output)?.[1]);
+}
 
 /**
  * The processor time of the proxy on m1 for one HTTPS request with an answer of 1 KiB, in µs. That
@@ -30,18 +42,17 @@ export type Batch = readonly [requests: number, flags: readonly string[]];
  */
 export async function cpuPerRequest(
   lab: EdgeLab,
-  { program, port }: Frontend,
+  proxy: Frontend,
   batches: readonly Batch[],
   site: string = host,
 ): Promise<number> {
+  const { program } = proxy;
   const daemon = program === 'haproxy' ? recordedPid(lab.path('m1', 'shoald.proc')) : undefined;
   const pids = [...pidsOf(lab, 'm1', program), ...(daemon === undefined ? [] : [daemon])];
   const beforeMs = cpuMs(pids);
-  const target = [`--connect-to=${lab.address('m1')}:${port}`, `https://${site}:${port}/1k`];
-  const send = async ([requests, flags]: Batch): Promise<void> => {
-    const output = await lab.mustExec('switch', 'h2load', `-n${requests}`, ...flags, ...target);
-    if (!output.includes(`status codes: ${requests} 2xx`))
-      throw new Error(`${program}:\n${output}`);
+  const send = async (batch: Batch): Promise<void> => {
+    const failed = batch[0] - (await successesOf(lab, proxy, site, batch));
+    if (failed !== 0) throw new Error(`${program} has failed ${failed} of ${batch[0]} requests`);
   };
   await Promise.all(batches.map(send));
   return ((cpuMs(pids) - beforeMs) * 1000) / batches.reduce((sum, [requests]) => sum + requests, 0);

@@ -10,13 +10,14 @@ import { SampleCollector } from '../../measure/sample-collector.ts';
 import { skipWithoutClients } from '../../support/current-clients.ts';
 import { downAtExit } from '../shutdown.ts';
 import { pause } from '../until.ts';
+import { closingServers, failedPosts, withServer } from './closes.ts';
 import { guardedSites, passwordFlag, startGuardedSites } from './options.ts';
 import { type Frontend, startEdge, startTraefik } from './proxies.ts';
-import { type Batch, cpuPerRequest, postFlags, protocols, updateUnderLoad } from './requests.ts';
+import { type Batch, cpuPerRequest, postFlag, protocols, updateUnderLoad } from './requests.ts';
 import { addRoutes, memoryOf, timeNewRoute } from './routes.ts';
 
-const full = { requests: 30_000, updates: 20, routes: 1_000 };
-const brief = { requests: 3_000, updates: 2, routes: 100 };
+const full = { requests: 30_000, posts: 10_000, updates: 20, routes: 1_000 };
+const brief = { requests: 3_000, posts: 1_000, updates: 2, routes: 100 };
 type Sizes = typeof full & { readonly rounds: number };
 /** A daemon that has become idle returns its garbage within this time. */
 const settleMs = 30_000;
@@ -25,23 +26,25 @@ const cpuGoals = {
   'GET, HTTP/1.1': 0.9,
   'GET, HTTP/2': 0.6,
   'nine GETs to one POST': 1,
-  POST: 1.3,
+  'POST, HTTP/1.1': 0.7,
+  'POST, HTTP/2': 0.5,
 };
 
 function loadsOf(lab: EdgeLab, requests: number): Record<keyof typeof cpuGoals, Batch[]> {
-  const [get, post] = [protocols['HTTP/1.1'], postFlags(lab)];
+  const [get, post] = [protocols['HTTP/1.1'], postFlag(lab)];
   return {
     'GET, HTTP/1.1': [[requests, get]],
     'GET, HTTP/2': [[requests, protocols['HTTP/2']]],
     'nine GETs to one POST': [
       [requests * 0.9, [...get, '--clients=29']],
-      [requests / 10, [...post, '--clients=3']],
+      [requests / 10, [...get, post, '--clients=3']],
     ],
-    POST: [[requests / 3, post]],
+    'POST, HTTP/1.1': [[requests, [...get, post]]],
+    'POST, HTTP/2': [[requests, [...protocols['HTTP/2'], post]]],
   };
 }
 
-function metricsOf({ updates, routes }: Sizes): Metric[] {
+function metricsOf({ posts, updates, routes }: Sizes): Metric[] {
   const cpu = Object.entries(cpuGoals).map(([id, ratio]) => ({
     id,
     what: `processor time per HTTPS request: ${id}`,
@@ -54,9 +57,14 @@ function metricsOf({ updates, routes }: Sizes): Metric[] {
     unit: 'µs',
     goal: ratioAtMost(0.8),
   }));
+  const closes = closingServers.flatMap(({ name, what }) => [
+    { id: name, what: `failed POSTs of ${posts}: ${what}`, unit: '' },
+    { id: `${name} never`, what: '  with repeat=never', unit: '' },
+  ]);
   return [
     ...cpu,
     ...guarded,
+    ...closes,
     { id: 'failed', what: `failed requests in ${updates} updates`, unit: '', goal: valueAtMost(0) },
     { id: 'sent', what: '  of', unit: '' },
     { id: 'new', what: 'a new route answers on all nodes', unit: 's', goal: valueAtMost(1) },
@@ -95,6 +103,28 @@ async function measureOptions(lab: EdgeLab, sides: readonly Side[], sizes: Sizes
         if (round > 0) results.add({ [id]: micros });
       }
     }
+  }
+}
+
+async function measureCloses(lab: EdgeLab, sides: readonly Side[], sizes: Sizes): Promise<void> {
+  for (const server of closingServers) {
+    const { name } = server;
+    const measure = async (id: string, measured: readonly Side[]): Promise<void> => {
+      for (let round = 0; round < sizes.rounds; round++) {
+        for (const { proxy, results } of measured) {
+          results.add({ [id]: await failedPosts(lab, proxy, server, sizes.posts) });
+        }
+      }
+    };
+    if (!server.isInstalled) {
+      process.stdout.write(`${name} is not installed\n`);
+      continue;
+    }
+    await withServer(lab, server, async () => {
+      await measure(name, sides);
+      await lab.mustShoal('m1', `service update --route-repeat never ${name}`);
+      await measure(`${name} never`, sides.slice(0, 1));
+    });
   }
 }
 
@@ -154,6 +184,7 @@ export async function runEdge({ quick, rounds, chosen, alone }: BenchOptions): P
     else if (!alone) sides.push({ proxy: await startTraefik(lab), results: peer });
     if (isChosen(chosen, 'requests')) await measureRequests(lab, sides, sizes);
     if (isChosen(chosen, 'options')) await measureOptions(lab, sides, sizes);
+    if (isChosen(chosen, 'closes')) await measureCloses(lab, sides, sizes);
     if (isChosen(chosen, 'updates')) await measureUpdates(lab, sides, sizes);
     if (isChosen(chosen, 'routes')) await measureRoutes(lab, edge, sizes, daemonMB);
     report();
