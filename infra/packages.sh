@@ -85,7 +85,7 @@ packages_engine() {
 # Only for benchmarks: the programs to compare with, and ethtool to switch off network offloads.
 packages_bench() {
   printf '%s\n' dockerd:docker.io dnsmasq:dnsmasq-base ethtool:ethtool \
-    etcd:etcd-server h2load:nghttp2-client sshd:openssh-server
+    etcd:etcd-server h2load:nghttp2-client sshd:openssh-server nginx:nginx gunicorn:gunicorn
 }
 
 # Only to build a Debian system in a folder.
