@@ -20,16 +20,17 @@ async function node(
   const folder = await mkdtemp(join(tmpdir(), 'shoal-runtimes-'));
   t.after(() => rm(folder, { recursive: true }));
   const [clock, conditions] = [new FakeClock(), new NodeConditions({ log: nullLogger })];
-  const kernel = { refusal: '', trials: 0 };
+  const kernel = { refusal: '', trials: 0, version: '1.21' };
   const runtimes = new NodeRuntimes(
     { configured, defaultName },
     {
       ...{ clock, conditions, cgroupVersion, searchPath: folder },
       binaryOf: async (path, args) => [path, ...args].join(' '),
+      withOomScore: async (binary, score) => `${binary} with ${score}`,
       tryRuntime: async () => {
         kernel.trials++;
         if (kernel.refusal !== '') throw new Error(kernel.refusal);
-        return { problem: '', runsWasm: false, hasFailed: false };
+        return { problem: '', runsWasm: false, version: kernel.version, hasFailed: false };
       },
     },
   );
@@ -43,7 +44,8 @@ test('runtimes: crun is installed while the daemon runs → found, and tried onc
   const { folder, kernel, runtimes, install, choose } = await node(t, 'runc');
   await assert.rejects(choose({ runtime: 'crun' }), /apt-get install crun/);
   await install('crun');
-  assert.equal((await choose({ runtime: 'crun' })).binary, join(folder, 'crun'));
+  const { binary } = await choose({ runtime: 'crun', oomScoreAdj: 300 });
+  assert.equal(binary, `${join(folder, 'crun')} with 300`);
   const { known } = runtimes;
   await runtimes.look();
   assert.equal(runtimes.known, known);
@@ -98,6 +100,15 @@ test('runtimes: no default is set, on cgroup v1 → runc, and crun only on reque
   await install('crun');
   assert.equal((await choose()).name, 'runc');
   assert.equal(runtimes.fallbackReason, 'this node has cgroup v1');
+  assert.equal((await choose({ runtime: 'crun' })).name, 'crun');
+});
+
+test('runtimes: no default is set, and crun is old → runc, and crun only on request', async (t) => {
+  const { kernel, runtimes, install, choose } = await node(t, '');
+  kernel.version = '1.8.1';
+  await install('crun');
+  assert.equal((await choose()).name, 'runc');
+  assert.equal(runtimes.fallbackReason, 'crun is older than 1.21');
   assert.equal((await choose({ runtime: 'crun' })).name, 'crun');
 });
 

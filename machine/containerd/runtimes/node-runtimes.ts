@@ -10,7 +10,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { findPackageManager } from '#lib/process/install';
-import { ProgramFinder } from '#lib/program-finder';
+import { isAtLeast, ProgramFinder } from '#lib/program-finder';
 import { nodeCondition } from '#model/node/conditions';
 import { chooseRuntime, fastRuntime, plainRuntime } from '#model/service/runtimes';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
@@ -27,6 +27,11 @@ import { failedTrial, type TrialResult } from './trial.ts';
 /** A failure may be passing, such as a lack of memory. The pause doubles up to the maximum. */
 const retryMsMin = 15_000;
 const retryMsMax = 3_600_000;
+/**
+ * Older versions differ from runc: they set no HOME for a user that the image lacks, give a command
+ * of `exec` no process group of its own, or hang on its terminal.
+ */
+const crunVersionMin = '1.21';
 
 export interface NodeRuntimesDeps {
   readonly clock: Clock;
@@ -35,6 +40,8 @@ export interface NodeRuntimesDeps {
   readonly cgroupVersion: 1 | 2;
   /** Returns the program that containerd runs, which adds the arguments. */
   binaryOf(path: string, args: readonly string[]): Promise<string>;
+  /** Returns a program that runs `binary`, and gives commands of `exec` this OOM score. */
+  withOomScore(binary: string, score: number): Promise<string>;
   tryRuntime(name: string, binary: string): Promise<TrialResult>;
 }
 
@@ -133,6 +140,15 @@ export class NodeRuntimes implements OciRuntimes {
 
   /** Errors: failed_precondition. */
   async choose(request: ContainerRequest, isModule: boolean): Promise<OciRuntime> {
+    const chosen = await this.#choose(request, isModule);
+    return { ...chosen, binary: await this.#programOf(chosen, request.oomScoreAdj) };
+  }
+
+  async #programOf({ name, binary }: Pick<OciRuntime, 'name' | 'binary'>, oomScore: number) {
+    return name === fastRuntime ? this.#deps.withOomScore(binary, oomScore) : binary;
+  }
+
+  async #choose(request: ContainerRequest, isModule: boolean): Promise<OciRuntime> {
     let { runtime: name = '' } = request;
     if (name === '' && this.#wantedName === '') {
       if (!isModule && isSafeOnlyWithRunc(request)) name = plainRuntime;
@@ -159,7 +175,10 @@ export class NodeRuntimes implements OciRuntimes {
     // crun refuses the usual mix of both versions, and has deprecated the first.
     if (this.#deps.cgroupVersion === 1) return 'this node has cgroup v1';
     if (crun === undefined) return 'crun is not installed';
-    return crun.problem && `crun does not work (${crun.problem})`;
+    if (crun.problem !== '') return `crun does not work (${crun.problem})`;
+    const version =
+      this.#candidates.find(({ name }) => name === fastRuntime)?.trial?.version ?? '0';
+    return isAtLeast(version, crunVersionMin) ? '' : `crun is older than ${crunVersionMin}`;
   }
 
   async #look(): Promise<void> {
@@ -204,7 +223,8 @@ export class NodeRuntimes implements OciRuntimes {
   async #try({ name, args }: Candidate, path: string, stamp: string, last?: Trial): Promise<Trial> {
     const { clock, binaryOf, tryRuntime } = this.#deps;
     const binary = await binaryOf(path, args);
-    const result = await tryRuntime(name, binary).catch(failedTrial);
+    const program = await this.#programOf({ name, binary }, 0);
+    const result = await tryRuntime(name, program).catch(failedTrial);
     const pauseMs = last === undefined ? retryMsMin : Math.min(2 * last.pauseMs, retryMsMax);
     return { ...result, stamp, binary, pauseMs, retryAtMs: clock.monotonic() + pauseMs };
   }

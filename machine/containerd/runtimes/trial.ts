@@ -39,6 +39,8 @@ export interface TrialResult {
   /** Why no container runs; empty if one does. */
   readonly problem: string;
   readonly runsWasm: boolean;
+  /** Only crun's is known. */
+  readonly version?: string | undefined;
   /** Whether another trial could have a better result. */
   readonly hasFailed: boolean;
 }
@@ -96,5 +98,6 @@ export async function tryRuntime(binary: string, place: TrialPlace): Promise<Tri
       () => true,
       () => false,
     ));
-  return { problem: '', runsWasm, hasFailed: hasEngine && !runsWasm };
+  const version = /^crun version (\S+)/.exec(stdout)?.[1];
+  return { problem: '', runsWasm, version, hasFailed: hasEngine && !runsWasm };
 }

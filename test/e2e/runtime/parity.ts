@@ -24,6 +24,7 @@ const refused = each([
   'mkdir /sys/fs/cgroup/x',
   'mknod /tmp/disk b 7 0 && head -c 1 /tmp/disk',
   'mknod /tmp/zero c 1 5 && head -c 1 /tmp/zero | wc -c',
+  'mknod /tmp/tun c 10 200 && : </tmp/tun',
   'cat /proc/kcore /proc/keys /proc/timer_list; ls /sys/firmware',
   'unshare -U true',
 ]);
@@ -84,6 +85,28 @@ async function assertErrnos(docker: Docker, runtime: string): Promise<void> {
   assert.equal(stdout, expected, `${runtime}: ${stderr}`);
 }
 
+/** What commands of `exec` see, also after `docker update`. */
+async function seenByExec(docker: Docker, runtime: string): Promise<string[]> {
+  const flags =
+    '--detach --oom-score-adj 300 --ulimit nofile=100:200 --cpu-quota 50000 --memory 64m';
+  const id = (await run(docker, runtime, flags, 'sleep', '1d')).stdout.trim();
+  // A check that takes too long is killed by its process group.
+  const script = `${identity}; ${limits}; [ "$(cut -d ' ' -f 5 /proc/$$/stat)" = $$ ] && echo leader`;
+  const seen: string[] = [];
+  try {
+    for (const user of ['0', '1000:1001']) {
+      const { stdout } = await docker('exec', '--user', user, id, 'sh', '-c', script);
+      assert.ok(stdout.endsWith('leader\n'), `exec under ${runtime}: ${stdout}`);
+      seen.push(...stdout.split('\n').map((line) => `exec as ${user}: ${line}`));
+      const changes = ['--cpu-quota', '-1', '--memory', '96m', '--memory-swap', '-1'];
+      seen.push(`update: ${(await docker('update', ...changes, id)).code}`);
+    }
+    return [...seen, `exec missing: ${(await docker('exec', id, 'missing')).code}`];
+  } finally {
+    await docker('rm', '--force', id);
+  }
+}
+
 /** `docker` reaches a node on which both runtimes work, and which has the image `busybox`. */
 export async function assertSameUnderBothRuntimes(docker: Docker): Promise<void> {
   const seen = { runc: [] as string[], crun: [] as string[] };
@@ -103,6 +126,7 @@ export async function assertSameUnderBothRuntimes(docker: Docker): Promise<void>
     for (const command of ['missing', '/etc', '/etc/hostname']) {
       lines.push(`${command}: ${(await run(docker, runtime, '', command)).code}`);
     }
+    lines.push(...(await seenByExec(docker, runtime)));
     if (process.arch === 'x64') await assertErrnos(docker, runtime);
   }
   assert.deepEqual(seen.crun, seen.runc);

@@ -67,7 +67,7 @@ async function sharing(): Promise<void> {
   assert.equal(new Set([first, ...others].map(({ shim }) => shim)).size, 4);
   const [program = '', ...args] = runtimesCommand(second.id);
   const ran = execFileSync(program, args, { encoding: 'utf8' }).trim();
-  assert.equal(ran, expectedRuntime() ?? runtime.ociRuntimes.defaultName);
+  assert.equal(ran, expectedRuntime());
 
   await runtime.containers.remove(first.id);
   await runtime.containers.remove(others[0]?.id ?? '');

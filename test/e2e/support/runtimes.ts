@@ -1,19 +1,20 @@
 /** Which OCI runtime a node must choose by itself, and which one has run a container. */
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { statfsSync } from 'node:fs';
+import { isAtLeast } from '#lib/program-finder';
 import type { Lab } from './lab.ts';
 
 const cgroup2Magic = 0x63677270;
 
-/**
- * The default on the hosts of a lab, or for a runtime in this process. Undefined on the machine's own
- * system with cgroup v2, where it depends on the installed crun and on the machine's capabilities.
- */
-export function expectedRuntime(): string | undefined {
+/** The default on the hosts of a lab, or for a runtime in this process. */
+export function expectedRuntime(): string {
   const { SHOAL_LAB_RUNTIME, SHOAL_LAB_ROOT } = process.env;
   if (SHOAL_LAB_RUNTIME) return SHOAL_LAB_RUNTIME;
   if (statfsSync('/sys/fs/cgroup').type !== cgroup2Magic) return 'runc';
-  return SHOAL_LAB_ROOT ? 'crun' : undefined;
+  if (SHOAL_LAB_ROOT) return 'crun';
+  const { stdout } = spawnSync('crun', ['--version'], { encoding: 'utf8' });
+  return isAtLeast(/\d\S+/.exec(stdout ?? '')?.[0] ?? '0', '1.21') ? 'crun' : 'runc';
 }
 
 /** A command that prints the runtime of each container, or of one. Their states have other names. */
@@ -28,9 +29,5 @@ export function runtimesCommand(id = '*'): string[] {
 export async function assertDefaultRuntime(lab: Lab, host: string): Promise<void> {
   const { DefaultRuntime } = await lab.get<{ DefaultRuntime: string }>(host, '/info');
   const ran = (await lab.mustExec(host, ...runtimesCommand())).match(/\w+/g) ?? [];
-  assert.deepEqual(
-    [...new Set([DefaultRuntime, ...ran])],
-    [expectedRuntime() ?? DefaultRuntime],
-    host,
-  );
+  assert.deepEqual([...new Set([DefaultRuntime, ...ran])], [expectedRuntime()], host);
 }

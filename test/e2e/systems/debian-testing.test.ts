@@ -14,7 +14,7 @@ import { mustRun } from '../support/command.ts';
 import { shoalCommand } from '../support/docker-lab.ts';
 import { buildImages } from '../support/images.ts';
 import { registryFlags } from '../support/lab.ts';
-import { assertDefaultRuntime } from '../support/runtimes.ts';
+import { runtimesCommand } from '../support/runtimes.ts';
 import { waitFor } from '../support/wait.ts';
 
 const root = join(import.meta.dirname, '..', '..', '..');
@@ -166,7 +166,7 @@ async function testUpgrade(): Promise<void> {
   assert.equal(await state(), former);
   for (const each of ids) await lab.mustDocker('w1', 'exec', each, 'true');
   assert.notEqual(await startBeside('third'), oldShim);
-  await assertDefaultRuntime(lab, 'w1');
+  assert.equal(await lab.mustExec('w1', ...runtimesCommand(`${id}*`)), 'crun\n');
 }
 
 async function testChanges(): Promise<void> {
