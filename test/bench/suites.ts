@@ -169,6 +169,12 @@ export const suites: Readonly<Record<string, Suite>> = {
     rounds: 1,
     against: 'runs',
   },
+  history: {
+    about: "a manager's memory after 3,000 tasks have run and were removed",
+    run: async (options) => (await import('./scale/history.ts')).runHistory(options),
+    rounds: 1,
+    against: 'runs',
+  },
   raft: {
     about: 'proposals, reads and leader changes, compared with etcd',
     run: async (options) => (await import('./raft/suite.ts')).runRaft(options),

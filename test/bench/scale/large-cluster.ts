@@ -12,7 +12,7 @@ import { labScript, recordedPid } from '../../e2e/support/lab-folder.ts';
 import { HttpClient } from '../http.ts';
 import { bundleOf } from '../processes/bundle.ts';
 import { Children } from '../processes/children.ts';
-import { cpuMs } from '../processes/process-usage.ts';
+import { cpuMs, largestMB } from '../processes/process-usage.ts';
 import { daemonFlags, Worker } from '../processes/worker.ts';
 import { until } from '../until.ts';
 import { blockOf, routeOf, workerBlock } from './addresses.ts';
@@ -30,6 +30,8 @@ function keepOnCores(first: number, pid: number): void {
   const cores = `${Math.min(first, lastCore)}-${lastCore}`;
   execFileSync('taskset', ['--all-tasks', '-pc', cores, String(pid)]);
 }
+
+type Use = Readonly<Record<'heapMB' | 'privateMB' | 'cpuMs', number>>;
 
 export class LargeCluster {
   readonly #lab = new Lab();
@@ -168,6 +170,16 @@ export class LargeCluster {
   /** The samples since the previous call. */
   takeLagsMs(): Promise<number[]> {
     return this.#probeOf(this.#leader).must('GET', '/');
+  }
+
+  /** Collects the garbage, after it has read the private memory. */
+  async useOf(role: 'leader' | 'follower'): Promise<Use> {
+    const hasRole = (host: string): boolean => (host === this.#leader) === (role === 'leader');
+    const host = must(this.#present.find(hasRole), `a manager is the ${role}`);
+    const pids = [this.#pidOf(host)];
+    const use = { privateMB: largestMB(pids, 'RssAnon'), cpuMs: cpuMs(pids) };
+    const heapBytes = await this.#probeOf(host).must<number>('GET', '/heap');
+    return { ...use, heapMB: heapBytes / 1e6 };
   }
 
   async join(nodes: number): Promise<void> {

@@ -57,6 +57,17 @@ export async function deploy(api: HttpClient, stacks: number): Promise<void> {
   });
 }
 
+/** Removes all that `deploy` has created. */
+export async function removeAll(api: HttpClient): Promise<void> {
+  for (const { ID } of await api.must<ServiceJson[]>('GET', '/services')) {
+    await api.must('DELETE', `/services/${ID}`);
+  }
+  await until({ ...waiting, what: 'all tasks are gone' }, async () => {
+    return (await api.must<unknown[]>('GET', '/tasks')).length === 0 || undefined;
+  });
+  await api.must('POST', '/networks/prune');
+}
+
 /** Updates all services of the first stacks, which are in the shared network, 50 tasks at a time. */
 export async function updateStacks(api: HttpClient, version: number): Promise<void> {
   const paths: string[] = [];
