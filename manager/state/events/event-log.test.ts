@@ -68,6 +68,10 @@ class Replica {
     this.applied = other.applied;
   }
 
+  saved(): Buffer {
+    return Buffer.concat([...this.events.backlog()]);
+  }
+
   kept(): readonly StoreEvent[] {
     return this.events.reader('oldest').read(1e6);
   }
@@ -125,7 +129,7 @@ async function play(steps: readonly Step[], laneBytesMax: number): Promise<boole
   assert.deepEqual(received, hasExpired ? written.slice(0, received.length) : written);
   for (const replica of replicas) {
     replica.catchUp();
-    assert.deepEqual(replica.events.backlog(), witness.events.backlog());
+    assert.deepEqual(replica.saved(), witness.saved());
     assert.equal(replica.events.head, witness.events.head);
   }
   return hasExpired;

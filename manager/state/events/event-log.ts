@@ -8,7 +8,7 @@ import { ShoalError } from '#lib/errors';
 import { Wakeup } from '#lib/signal';
 import { nextTurn } from '#lib/slices';
 import type { Backlog, Commit, Journal, ReadTx } from '#manager/state/store/types';
-import type { StoreEvent } from '#proto/gen/swarm';
+import { type StoreEvent, StoreSnapshot } from '#proto/gen/swarm';
 import { cursorOf, endOf, foreignCursor, isBefore, parseCursor } from './cursor.ts';
 import { eventsOf } from './derive.ts';
 import { Lane, type LaneName, laneBytesMax, laneNames, laneOf } from './lanes.ts';
@@ -26,6 +26,10 @@ export interface EventLogDeps {
 }
 
 type Lanes = Readonly<Record<LaneName, Lane>>;
+
+function* inTurn<T>(sources: readonly Iterable<T>[]): Generator<T> {
+  for (const source of sources) yield* source;
+}
 
 export class EventLog implements Journal {
   readonly #options: EventLogOptions;
@@ -59,14 +63,13 @@ export class EventLog implements Journal {
     if (events.length > 0) this.#wake();
   }
 
-  backlog(): Backlog {
-    return {
-      events: laneNames.flatMap((name) => this.#lanes[name].after(endOf(0))),
-      eventFloors: laneNames.map((lane) => {
-        const { version, index } = this.#lanes[lane].floor;
-        return { lane, version, index };
-      }),
-    };
+  backlog(): Iterable<Uint8Array> {
+    const eventFloors = laneNames.map((lane) => {
+      const { version, index } = this.#lanes[lane].floor;
+      return { lane, version, index };
+    });
+    const floors = StoreSnapshot.encode(StoreSnapshot.create({ eventFloors }));
+    return inTurn([[floors], ...laneNames.map((name) => this.#lanes[name].encoded())]);
   }
 
   restore(version: number, { events, eventFloors }: Backlog): void {
@@ -153,7 +156,12 @@ export class EventLog implements Journal {
     if (!position.namesEvent) return false;
     const lanes = Object.values(this.#lanes);
     const sibling = lanes
-      .flatMap((lane) => lane.after(endOf(position.version - 1), 1))
+      .flatMap((lane) =>
+        lane
+          .after(endOf(position.version - 1))
+          .take(1)
+          .toArray(),
+      )
       .find(({ version }) => version === position.version);
     if (sibling !== undefined) return cursorOf({ ...sibling, index: position.index }) !== cursor;
     return lanes.every(({ floor }) => isBefore(floor, position));

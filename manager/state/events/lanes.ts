@@ -3,8 +3,9 @@
  * rare ones: neither a crashing service nor a client that is refused erases who changed what.
  */
 
+import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { isClientActor } from '#model/events/actor';
-import type { StoreEvent } from '#proto/gen/swarm';
+import { type StoreEvent, StoreSnapshot } from '#proto/gen/swarm';
 import { endOf, isBefore, type Position } from './cursor.ts';
 
 export const laneNames = ['tasks', 'system', 'changes', 'records', 'refusals'] as const;
@@ -29,51 +30,108 @@ export function laneOf({ type, action, actor, isRecord }: StoreEvent): LaneName 
 }
 
 /** Roughly the encoded size: the texts, and an allowance for numbers and tags. */
-function bytesOf({ type, action, id, stack, actor, attributes }: StoreEvent): number {
+export function bytesOf({ type, action, id, stack, actor, attributes }: StoreEvent): number {
   let bytes = 32 + type.length + action.length + id.length + stack.length + actor.length;
   for (const key in attributes) bytes += 6 + key.length + (attributes[key]?.length ?? 0);
   return bytes;
 }
 
-/** Dropped events leave the array together, because removing its first item copies all others. */
-const droppedMax = 1_024;
+/** About 200 events, which take a millisecond to pack or to unpack. */
+const blockBytesMax = 64 * 1024;
 
+/** Consecutive events, compressed. They take a twentieth of the memory of their objects. */
+interface Block {
+  readonly last: Position;
+  readonly packed: Uint8Array;
+}
+
+function encode(events: StoreEvent[]): Uint8Array {
+  return StoreSnapshot.encode(StoreSnapshot.create({ events }));
+}
+
+function unpack({ packed }: Block): StoreEvent[] {
+  return StoreSnapshot.decode(inflateRawSync(packed)).events;
+}
+
+function* partsOf(oldest: StoreEvent[], blocks: readonly Block[], newest: StoreEvent[]) {
+  yield encode(oldest);
+  for (const { packed } of blocks) yield inflateRawSync(packed);
+  yield encode(newest);
+}
+
+function* eventsAfter(position: Position, events: readonly StoreEvent[]): Generator<StoreEvent> {
+  const first = events.findLastIndex((event) => !isBefore(position, event)) + 1;
+  yield* events.slice(first);
+}
+
+/** Only the events at both ends are objects. Those between them are packed into blocks. */
 export class Lane {
   /** The lane has all of its events after this place. */
   floor: Position = endOf(0);
   readonly #bytesMax: number;
-  readonly #events: StoreEvent[] = [];
-  #first = 0;
+  readonly #blockBytes: number;
+  /** What is left of the block from which events are being dropped. */
+  #oldest: StoreEvent[] = [];
+  readonly #blocks: Block[] = [];
+  #newest: StoreEvent[] = [];
+  #newestBytes = 0;
+  /** The block that was packed or read last, which the next reader probably wants, too. */
+  #open: { readonly block: Block; readonly events: readonly StoreEvent[] } | undefined;
   #bytes = 0;
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
+    this.#blockBytes = Math.min(blockBytesMax, bytesMax / 4);
   }
 
   /** Drops the oldest events to make room, but never the new one. */
   add(event: StoreEvent): void {
-    this.#events.push(event);
-    this.#bytes += bytesOf(event);
+    const bytes = bytesOf(event);
+    if (this.#newestBytes + bytes > this.#blockBytes) this.#pack();
+    this.#newest.push(event);
+    this.#newestBytes += bytes;
+    this.#bytes += bytes;
     while (this.#bytes > this.#bytesMax) {
-      const oldest = this.#events[this.#first] ?? event;
-      if (oldest === event) break;
-      this.#first++;
+      const oldest = this.#takeOldest();
+      if (oldest === undefined) break;
       this.#bytes -= bytesOf(oldest);
       this.floor = oldest;
     }
-    if (this.#first < droppedMax) return;
-    this.#events.splice(0, this.#first);
-    this.#first = 0;
   }
 
-  after(position: Position, countMax = Number.POSITIVE_INFINITY): StoreEvent[] {
-    let low = this.#first;
-    let high = this.#events.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (isBefore(position, this.#events[middle] ?? position)) high = middle;
-      else low = middle + 1;
+  /** Unpacks only the blocks that the caller reaches. Invalid after the next `add`. */
+  *after(position: Position): Generator<StoreEvent, void> {
+    yield* eventsAfter(position, this.#oldest);
+    const first = this.#blocks.findLastIndex(({ last }) => !isBefore(position, last)) + 1;
+    for (const block of this.#blocks.slice(first)) {
+      if (this.#open?.block !== block) this.#open = { block, events: unpack(block) };
+      yield* eventsAfter(position, this.#open.events);
     }
-    return this.#events.slice(low, low + countMax);
+    yield* eventsAfter(position, this.#newest);
+  }
+
+  /** The present events as parts of a `StoreSnapshot`. Later events do not change the result. */
+  encoded(): Iterable<Uint8Array> {
+    return partsOf([...this.#oldest], [...this.#blocks], [...this.#newest]);
+  }
+
+  #pack(): void {
+    const events = this.#newest;
+    const last = events.at(-1);
+    if (last === undefined) return;
+    // zlib returns a part of a larger buffer.
+    const packed = new Uint8Array(deflateRawSync(encode(events), { level: 1 }));
+    const block = { last: { version: last.version, index: last.index }, packed };
+    this.#blocks.push(block);
+    this.#open = { block, events };
+    this.#newest = [];
+    this.#newestBytes = 0;
+  }
+
+  /** The newest events are never due: they are one event, or less than the lane holds. */
+  #takeOldest(): StoreEvent | undefined {
+    const block = this.#oldest.length === 0 ? this.#blocks.shift() : undefined;
+    if (block !== undefined) this.#oldest = unpack(block);
+    return this.#oldest.shift();
   }
 }

@@ -9,6 +9,21 @@ import type { Lane } from './lanes.ts';
 /** About a millisecond of work for a consumer that turns the events into JSON. */
 export const batchEventsMax = 256;
 
+/** Merges ordered streams, and takes no more from them than it needs. */
+function* merged(streams: readonly Iterator<StoreEvent, void>[]): Generator<StoreEvent, void> {
+  const heads = streams.flatMap((stream) => {
+    const { done, value } = stream.next();
+    return done ? [] : [{ stream, event: value }];
+  });
+  while (heads.length > 0) {
+    const head = heads.reduce((one, other) => (isBefore(other.event, one.event) ? other : one));
+    yield head.event;
+    const { done, value } = head.stream.next();
+    if (done) heads.splice(heads.indexOf(head), 1);
+    else head.event = value;
+  }
+}
+
 export class EventReader {
   /** A snapshot replaces the lanes. */
   readonly #lanes: () => readonly Lane[];
@@ -42,10 +57,8 @@ export class EventReader {
   /** The next events in order; none if the reader has them all. Throws like `check`. */
   read(countMax = batchEventsMax): readonly StoreEvent[] {
     this.check();
-    const events = this.#lanes()
-      .flatMap((lane) => lane.after(this.#position, countMax))
-      .sort((a, b) => a.version - b.version || a.index - b.index)
-      .slice(0, countMax);
+    const lanes = this.#lanes().map((lane) => lane.after(this.#position));
+    const events = merged(lanes).take(countMax).toArray();
     const last = events.at(-1);
     if (last !== undefined) {
       this.#position = last;

@@ -41,15 +41,14 @@ export interface Decoded extends State {
   readonly backlog: Backlog;
 }
 
-function* partsOf(state: State, backlog: Backlog | undefined): Generator<Partial<StoreSnapshot>> {
-  yield { version: state.version, eventFloors: backlog?.eventFloors ?? [] };
+function* partsOf(state: State): Generator<Partial<StoreSnapshot>> {
+  yield { version: state.version };
   const savedForm = savedFormIn(state.tables);
   for (const table of tableNames) {
     for (const object of state.tables[table].objects.values()) {
       yield { [fields[table]]: [savedForm(object)] };
     }
   }
-  for (const event of backlog?.events ?? []) yield { events: [event] };
 }
 
 function* chunksOf(parts: Iterable<Partial<StoreSnapshot>>): Generator<Uint8Array> {
@@ -66,11 +65,13 @@ function* chunksOf(parts: Iterable<Partial<StoreSnapshot>>): Generator<Uint8Arra
 /** The arguments are immutable, so the stream may be slow. Other work can run between chunks. */
 export async function* encodeSnapshot(
   state: State,
-  backlog?: Backlog,
+  backlog: Iterable<Uint8Array> = [],
 ): AsyncGenerator<Uint8Array, void, void> {
-  for (const chunk of chunksOf(partsOf(state, backlog))) {
-    yield chunk;
-    if (chunk.length >= snapshotChunkBytes) await nextTurn();
+  for (const chunks of [chunksOf(partsOf(state)), joined(backlog, snapshotChunkBytes)]) {
+    for await (const chunk of chunks) {
+      yield chunk;
+      if (chunk.length >= snapshotChunkBytes) await nextTurn();
+    }
   }
 }
 

@@ -132,8 +132,8 @@ export type Backlog = Pick<StoreSnapshot, 'events' | 'eventFloors'>;
 export interface Journal {
   /** Called for each transaction, before the watchers. */
   append(commit: Commit, view: ReadTx): void;
-  /** A copy that later commits do not change. */
-  backlog(): Backlog;
+  /** The `Backlog` as encoded parts of a snapshot, to be read once. Later commits do not change it. */
+  backlog(): Iterable<Uint8Array>;
   restore(version: number, backlog: Backlog): void;
 }
 

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { EventLog, type EventLogOptions } from '#manager/state/events/event-log';
 import type { Change, ReadTx } from '#manager/state/store/types';
-import { Network } from '#proto/gen/swarm';
+import { Network, StoreSnapshot } from '#proto/gen/swarm';
 import { runs } from '#test/support/runs';
 import { decodeEvent } from './event-message.ts';
 import { ArchiveNode } from './testing/archive-node.ts';
@@ -85,7 +85,7 @@ test('event sender: an outage outlasts the backlog → one gap, then all that is
 test('event sender: the swarm is restored and uses versions again → a gap, then the new events', async () => {
   const world = new World();
   world.commit('a');
-  const backup = world.log.backlog();
+  const backup = StoreSnapshot.decode(Buffer.concat([...world.log.backlog()]));
   for (const id of 'bc') world.commit(id);
   assert.equal(await world.ids(), 'abc');
   world.log.restore(1, backup);
