@@ -107,17 +107,22 @@ export class SnapshotStore {
 
   /**
    * Writes a snapshot of the local state machine. It is durable once this resolves. Only the newest
-   * two snapshots are kept.
+   * two snapshots are kept. Returns the size of the pieces.
    */
-  async save(meta: SnapshotMeta, pieces: AsyncIterable<Uint8Array>): Promise<void> {
+  async save(meta: SnapshotMeta, pieces: AsyncIterable<Uint8Array>): Promise<number> {
     const writer = await this.begin(meta);
+    let bytes = 0;
     try {
-      for await (const chunk of rechunk(pieces, chunkBytes, this.#deps)) await writer.add(chunk);
+      for await (const chunk of rechunk(pieces, chunkBytes, this.#deps)) {
+        bytes += chunk.length;
+        await writer.add(chunk);
+      }
     } catch (error) {
       await writer.abort();
       throw error;
     }
     await this.commit(writer, meta);
+    return bytes;
   }
 
   /** Begins a snapshot whose chunks the caller supplies. End it with `commit` or `writer.abort`. */

@@ -13,7 +13,7 @@ import { Membership } from '../membership.ts';
 import { WalFailure } from '../wal/failure.ts';
 import type { SegmentStart, Wal } from '../wal/wal.ts';
 import type { SnapshotInstallerDeps } from './snapshot-installer.ts';
-import { spareFrom } from './spare-log.ts';
+import { quietSpareBytesMax, spareBytesMax, spareFrom } from './spare-log.ts';
 
 /** Log payload after which a snapshot is made, however few entries it consists of. */
 const snapshotLogBytes = 32 * 1024 * 1024;
@@ -26,6 +26,13 @@ const longLogBytes = 16 * 1024 * 1024;
 const pauseMs = 5_000;
 /** The pause after a snapshot is at least this many times as long as the snapshot took. */
 const pauseFactor = 10;
+/** A log is quiet while it grows by less than this payload in this time. */
+const quietBytesMax = 64 * 1024;
+const quietMs = 10_000;
+/** A quiet log would stay in memory for days, so this much payload is enough for a snapshot. */
+const quietLogBytes = 1024 * 1024;
+/** Such a snapshot may be this many times as large as the log that it replaces. */
+const quietCostMax = 8;
 /** Most log payload that is kept in memory for followers that lag behind. */
 const keptLogBytesMax = 128 * 1024 * 1024;
 
@@ -74,6 +81,11 @@ export class Snapshotter {
   #lastIndex: number;
   #lastBytes = 0;
   #pauseEndMs = Number.NEGATIVE_INFINITY;
+  /** The size of the last snapshot that this node has made. */
+  #snapshotBytes = 0;
+  /** The start of the period in which the growth of the log is being measured. */
+  #period = { startMs: Number.NEGATIVE_INFINITY, bytes: 0 };
+  #isQuiet = false;
   #isForced = false;
   #isUnreadable = false;
   /** The last snapshot failed. The next one waits for the pause, even if it was forced. */
@@ -127,6 +139,7 @@ export class Snapshotter {
 
   /** Starts a snapshot if one is due. `state` is only called in that case. */
   maybeStart(index: number, bytes: number, state: () => AppliedState): void {
+    this.#observe(bytes);
     if (this.#running !== undefined || this.#isStopped) return;
     const isDue = index > this.#lastIndex && this.#isDue(index, bytes);
     if (!isDue && !this.#isRewriteDue(index) && !this.#isReplacementDue(index)) return;
@@ -142,11 +155,25 @@ export class Snapshotter {
     });
   }
 
+  #observe(bytes: number): void {
+    const nowMs = this.#deps.clock.monotonic();
+    const isBusy = bytes - this.#period.bytes >= quietBytesMax;
+    if (!isBusy && nowMs - this.#period.startMs < quietMs) return;
+    this.#isQuiet = !isBusy;
+    this.#period = { startMs: nowMs, bytes };
+  }
+
   #isDue(index: number, bytes: number): boolean {
     if (this.#hasFailed && !this.#hasPaused) return false;
     if (this.#isForced || bytes - this.#lastBytes >= snapshotLogBytes) return true;
     const isLong = index - this.#lastIndex >= this.#options.snapshotEntries;
-    return (isLong || bytes - this.#lastBytes >= longLogBytes) && this.#hasPaused;
+    const isLarge = bytes - this.#lastBytes >= longLogBytes;
+    return (isLong || isLarge || this.#isQuietDue(bytes)) && this.#hasPaused;
+  }
+
+  #isQuietDue(bytes: number): boolean {
+    const bytesMin = Math.max(quietLogBytes, this.#snapshotBytes / quietCostMax);
+    return this.#isQuiet && bytes - this.#lastBytes >= bytesMin;
   }
 
   get #hasPaused(): boolean {
@@ -170,6 +197,7 @@ export class Snapshotter {
   async #create(state: AppliedState): Promise<void> {
     const { index, term, bytes, configuration, membership } = state;
     const { core, snapshots, stateMachine, log, clock, wake, onFailure } = this.#deps;
+    const spareBytes = this.#isQuietDue(bytes) ? quietSpareBytesMax : spareBytesMax;
     const former = { index: this.#lastIndex, bytes: this.#lastBytes };
     this.#lastIndex = index;
     this.#lastBytes = bytes;
@@ -179,7 +207,7 @@ export class Snapshotter {
     const confState = confStateOf(configuration);
     const meta = createSnapshotMeta({ clusterId, index, term, confState, membership });
     try {
-      await snapshots.save(meta, stateMachine.snapshot());
+      this.#snapshotBytes = await snapshots.save(meta, stateMachine.snapshot());
       if (this.#isStopped) return;
       const data = Membership.encode(membership);
       // A member that needs a still newer one makes the core ask again.
@@ -190,7 +218,7 @@ export class Snapshotter {
       if (core.log.snapshot?.index !== index) return;
       const durationMs = Math.round(clock.monotonic() - startMs);
       log.info('raft snapshot made', { index, term, durationMs });
-      await this.#compact(state);
+      await this.#compact(state, spareBytes);
       await this.#endRewrite(index);
     } catch (error) {
       if (error instanceof WalFailure) {
@@ -209,11 +237,11 @@ export class Snapshotter {
     }
   }
 
-  async #compact(state: AppliedState): Promise<void> {
+  async #compact(state: AppliedState, spareBytes: number): Promise<void> {
     const { core, snapshots, wal } = this.#deps;
     const { index, bytes } = state;
     this.#marks.push({ index, bytes });
-    const spare = spareFrom(core.log, index, this.#options.keepEntries);
+    const spare = spareFrom(core.log, index, this.#options.keepEntries, spareBytes);
     const wanted = Math.min(spare, state.neededFrom);
     core.compact(Math.max(wanted, this.#memoryLimitIndex(bytes)));
     this.#marks = this.#marks.filter((mark) => mark.index > core.log.base.index);
