@@ -3,16 +3,43 @@
  * follows the commits from its start, leading or not, so that a new leader knows them, too.
  */
 import type { Clock } from '#lib/clock';
+import { slices } from '#lib/slices';
 import type { Commit } from '#manager/state/store/types';
 import { removedLogMs } from '#model/logging/removed-log';
-import type { Task } from '#proto/gen/swarm';
+import { type Network, Task } from '#proto/gen/swarm';
 
-/** A task takes a few KiB. */
+/** A task takes about 600 bytes. */
 const tasksMax = 10_000;
 
-interface Entry {
-  readonly task: Task;
+/** The parts that a task shares with its siblings stay objects, because they can be large. */
+interface Entry extends Pick<Task, 'spec' | 'serviceAnnotations' | 'endpoint'> {
+  readonly networks: readonly (Network | undefined)[];
+  /** The rest, encoded. A string of one byte for each character costs less than a buffer. */
+  readonly rest: string;
   readonly untilMs: number;
+}
+
+function entryOf(task: Task, untilMs: number): Entry {
+  const { spec, serviceAnnotations, endpoint, networks } = task;
+  const { buffer, byteOffset, length } = Task.encode({
+    ...task,
+    ...{ spec: undefined, serviceAnnotations: undefined, endpoint: undefined },
+    networks: networks.map((each) => ({ ...each, network: undefined })),
+  });
+  return {
+    spec,
+    serviceAnnotations,
+    endpoint,
+    networks: networks.map(({ network }) => network),
+    rest: Buffer.from(buffer, byteOffset, length).toString('latin1'),
+    untilMs,
+  };
+}
+
+function taskOf({ spec, serviceAnnotations, endpoint, networks, rest }: Entry): Task {
+  const task = Task.decode(Buffer.from(rest, 'latin1'));
+  for (const [at, each] of task.networks.entries()) each.network = networks[at];
+  return Object.assign(task, { spec, serviceAnnotations, endpoint });
 }
 
 export class RemovedTasks {
@@ -29,14 +56,15 @@ export class RemovedTasks {
     for (const { table, kind, object } of changes) {
       // A task without a node has no log.
       if (table !== 'task' || kind !== 'remove' || object.nodeId === '') continue;
-      this.#entries.set(object.id, { task: object, untilMs });
+      this.#entries.set(object.id, entryOf(object, untilMs));
     }
     this.#forgetOld();
   }
 
-  all(): readonly Task[] {
+  /** Like `slices` of all tasks. */
+  async *slices(size: number): AsyncGenerator<readonly Task[]> {
     this.#forgetOld();
-    return [...this.#entries.values()].map(({ task }) => task);
+    for await (const part of slices([...this.#entries.values()], size)) yield part.map(taskOf);
   }
 
   #forgetOld(): void {

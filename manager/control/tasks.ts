@@ -29,10 +29,12 @@ export function taskHandlers(
     },
     listTasks: async ({ filters }) => {
       const { view } = store;
-      const known = filters?.removed === true ? removedTasks.all() : candidates(view, filters);
+      const parts = filters?.removed
+        ? removedTasks.slices(tasksPerTurn)
+        : slices(candidates(view, filters), tasksPerTurn);
       const tasks: Task[] = [];
       // A committed view does not change, so the list is of one moment.
-      for await (const part of slices(known, tasksPerTurn)) {
+      for await (const part of parts) {
         tasks.push(...part.filter((task) => matches(view, filters, task)).map(redactTask));
       }
       return { tasks };

@@ -18,10 +18,12 @@ function shared<T>(own: T, ...others: readonly (T | undefined)[]): T {
  */
 export function withSharedParts(task: Task, tables: Tables, seen?: Map<string, Network>): Task {
   const service = tables.service.objects.get(task.serviceId) as Service | undefined;
-  if (service === undefined) return task;
-  const sharedNetwork = (own: Network): Network => {
+  // The tasks of a removed service still change while they stop.
+  const before = tables.task.objects.get(task.id) as Task | undefined;
+  if (service === undefined && before === undefined) return task;
+  const sharedNetwork = (own: Network, at: number): Network => {
     const stored = tables.network.objects.get(own.id) as Network | undefined;
-    const network = shared(own, stored, seen?.get(own.id));
+    const network = shared(own, stored, seen?.get(own.id), before?.networks[at]?.network);
     seen?.set(own.id, network);
     return network;
   };
@@ -29,14 +31,22 @@ export function withSharedParts(task: Task, tables: Tables, seen?: Map<string, N
     ...task,
     spec: shared(
       task.spec,
-      service.spec?.task,
-      service.previousSpec?.task,
-      specInForce(service)?.task,
+      service?.spec?.task,
+      service?.previousSpec?.task,
+      service && specInForce(service)?.task,
+      before?.spec,
     ),
-    serviceAnnotations: shared(task.serviceAnnotations, service.spec?.annotations),
-    endpoint: shared(task.endpoint, service.endpoint),
-    networks: task.networks.map((each) =>
-      NetworkAttachment.create({ ...each, network: each.network && sharedNetwork(each.network) }),
+    serviceAnnotations: shared(
+      task.serviceAnnotations,
+      service?.spec?.annotations,
+      before?.serviceAnnotations,
+    ),
+    endpoint: shared(task.endpoint, service?.endpoint, before?.endpoint),
+    networks: task.networks.map((each, at) =>
+      NetworkAttachment.create({
+        ...each,
+        network: each.network && sharedNetwork(each.network, at),
+      }),
     ),
   });
 }
