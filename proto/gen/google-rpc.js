@@ -35,4 +35,4 @@ export function readStatus(r, end) {
   }
   return m;
 }
-export const Status = messageType('google.rpc.Status', createStatus, writeStatus, readStatus);
+export const Status = /* @__PURE__ */ messageType('google.rpc.Status', createStatus, writeStatus, readStatus);

@@ -19,7 +19,7 @@ export function readEmpty(r, end) {
   }
   return m;
 }
-export const Empty = messageType('google.protobuf.Empty', createEmpty, writeEmpty, readEmpty);
+export const Empty = /* @__PURE__ */ messageType('google.protobuf.Empty', createEmpty, writeEmpty, readEmpty);
 
 export function createTimestamp(init) {
   return { seconds: 0, nanos: 0, ...init };
@@ -48,7 +48,7 @@ export function readTimestamp(r, end) {
   }
   return m;
 }
-export const Timestamp = messageType('google.protobuf.Timestamp', createTimestamp, writeTimestamp, readTimestamp);
+export const Timestamp = /* @__PURE__ */ messageType('google.protobuf.Timestamp', createTimestamp, writeTimestamp, readTimestamp);
 
 export function createAny(init) {
   return { type_url: '', value: emptyBytes, ...init };
@@ -77,7 +77,7 @@ export function readAny(r, end) {
   }
   return m;
 }
-export const Any = messageType('google.protobuf.Any', createAny, writeAny, readAny);
+export const Any = /* @__PURE__ */ messageType('google.protobuf.Any', createAny, writeAny, readAny);
 
 export function createFieldMask(init) {
   return { paths: emptyList, ...init };
@@ -101,7 +101,7 @@ export function readFieldMask(r, end) {
   }
   return m;
 }
-export const FieldMask = messageType('google.protobuf.FieldMask', createFieldMask, writeFieldMask, readFieldMask);
+export const FieldMask = /* @__PURE__ */ messageType('google.protobuf.FieldMask', createFieldMask, writeFieldMask, readFieldMask);
 
 export function createDuration(init) {
   return { seconds: 0, nanos: 0, ...init };
@@ -130,7 +130,7 @@ export function readDuration(r, end) {
   }
   return m;
 }
-export const Duration = messageType('google.protobuf.Duration', createDuration, writeDuration, readDuration);
+export const Duration = /* @__PURE__ */ messageType('google.protobuf.Duration', createDuration, writeDuration, readDuration);
 
 export function createInt64Value(init) {
   return { value: 0, ...init };
@@ -154,7 +154,7 @@ export function readInt64Value(r, end) {
   }
   return m;
 }
-export const Int64Value = messageType('google.protobuf.Int64Value', createInt64Value, writeInt64Value, readInt64Value);
+export const Int64Value = /* @__PURE__ */ messageType('google.protobuf.Int64Value', createInt64Value, writeInt64Value, readInt64Value);
 
 export function createBoolValue(init) {
   return { value: false, ...init };
@@ -178,4 +178,4 @@ export function readBoolValue(r, end) {
   }
   return m;
 }
-export const BoolValue = messageType('google.protobuf.BoolValue', createBoolValue, writeBoolValue, readBoolValue);
+export const BoolValue = /* @__PURE__ */ messageType('google.protobuf.BoolValue', createBoolValue, writeBoolValue, readBoolValue);

@@ -2,13 +2,13 @@
 
 import { emptyBytes, emptyList, messageType, readBytes, readEnd, readUint64, withElement, writeUint64 } from '#proto/codec/runtime';
 
-export const EntryType = globalThis.Object.freeze({
+export const EntryType = /* @__PURE__ */ globalThis.Object.freeze({
   EntryNormal: 0,
   EntryConfChange: 1,
   EntryConfChangeV2: 2,
 });
 
-export const MessageType = globalThis.Object.freeze({
+export const MessageType = /* @__PURE__ */ globalThis.Object.freeze({
   MsgNone: 0,
   MsgApp: 3,
   MsgAppResp: 4,
@@ -24,7 +24,7 @@ export const MessageType = globalThis.Object.freeze({
   MsgPreVoteResp: 18,
 });
 
-export const ConfChangeType = globalThis.Object.freeze({
+export const ConfChangeType = /* @__PURE__ */ globalThis.Object.freeze({
   ConfChangeAddNode: 0,
   ConfChangeRemoveNode: 1,
   ConfChangeUpdateNode: 2,
@@ -68,7 +68,7 @@ export function readEntry(r, end) {
   }
   return m;
 }
-export const Entry = messageType('raftpb.Entry', createEntry, writeEntry, readEntry);
+export const Entry = /* @__PURE__ */ messageType('raftpb.Entry', createEntry, writeEntry, readEntry);
 
 export function createSnapshotMetadata(init) {
   return { confState: undefined, index: 0, term: 0, ...init };
@@ -102,7 +102,7 @@ export function readSnapshotMetadata(r, end) {
   }
   return m;
 }
-export const SnapshotMetadata = messageType('raftpb.SnapshotMetadata', createSnapshotMetadata, writeSnapshotMetadata, readSnapshotMetadata);
+export const SnapshotMetadata = /* @__PURE__ */ messageType('raftpb.SnapshotMetadata', createSnapshotMetadata, writeSnapshotMetadata, readSnapshotMetadata);
 
 export function createSnapshot(init) {
   return { data: emptyBytes, metadata: undefined, ...init };
@@ -131,7 +131,7 @@ export function readSnapshot(r, end) {
   }
   return m;
 }
-export const Snapshot = messageType('raftpb.Snapshot', createSnapshot, writeSnapshot, readSnapshot);
+export const Snapshot = /* @__PURE__ */ messageType('raftpb.Snapshot', createSnapshot, writeSnapshot, readSnapshot);
 
 export function createMessage(init) {
   return { type: 0, to: 0, from: 0, term: 0, logTerm: 0, index: 0, entries: emptyList, commit: 0, snapshot: undefined, reject: false, rejectHint: 0, context: emptyBytes, ...init };
@@ -210,7 +210,7 @@ export function readMessage(r, end) {
   }
   return m;
 }
-export const Message = messageType('raftpb.Message', createMessage, writeMessage, readMessage);
+export const Message = /* @__PURE__ */ messageType('raftpb.Message', createMessage, writeMessage, readMessage);
 
 export function createHardState(init) {
   return { term: 0, vote: 0, commit: 0, ...init };
@@ -244,7 +244,7 @@ export function readHardState(r, end) {
   }
   return m;
 }
-export const HardState = messageType('raftpb.HardState', createHardState, writeHardState, readHardState);
+export const HardState = /* @__PURE__ */ messageType('raftpb.HardState', createHardState, writeHardState, readHardState);
 
 export function createConfState(init) {
   return { voters: emptyList, learners: emptyList, votersOutgoing: emptyList, learnersNext: emptyList, autoLeave: false, ...init };
@@ -300,7 +300,7 @@ export function readConfState(r, end) {
   }
   return m;
 }
-export const ConfState = messageType('raftpb.ConfState', createConfState, writeConfState, readConfState);
+export const ConfState = /* @__PURE__ */ messageType('raftpb.ConfState', createConfState, writeConfState, readConfState);
 
 export function createConfChange(init) {
   return { id: 0, type: 0, nodeId: 0, context: emptyBytes, ...init };
@@ -339,7 +339,7 @@ export function readConfChange(r, end) {
   }
   return m;
 }
-export const ConfChange = messageType('raftpb.ConfChange', createConfChange, writeConfChange, readConfChange);
+export const ConfChange = /* @__PURE__ */ messageType('raftpb.ConfChange', createConfChange, writeConfChange, readConfChange);
 
 export function createConfChangeSingle(init) {
   return { type: 0, nodeId: 0, ...init };
@@ -368,7 +368,7 @@ export function readConfChangeSingle(r, end) {
   }
   return m;
 }
-export const ConfChangeSingle = messageType('raftpb.ConfChangeSingle', createConfChangeSingle, writeConfChangeSingle, readConfChangeSingle);
+export const ConfChangeSingle = /* @__PURE__ */ messageType('raftpb.ConfChangeSingle', createConfChangeSingle, writeConfChangeSingle, readConfChangeSingle);
 
 export function createConfChangeV2(init) {
   return { transition: 0, changes: emptyList, context: emptyBytes, ...init };
@@ -402,4 +402,4 @@ export function readConfChangeV2(r, end) {
   }
   return m;
 }
-export const ConfChangeV2 = messageType('raftpb.ConfChangeV2', createConfChangeV2, writeConfChangeV2, readConfChangeV2);
+export const ConfChangeV2 = /* @__PURE__ */ messageType('raftpb.ConfChangeV2', createConfChangeV2, writeConfChangeV2, readConfChangeV2);

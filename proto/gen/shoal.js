@@ -4,30 +4,30 @@ import { emptyBytes, emptyList, emptyMap, messageType, readBytes, readEnd, readI
 import { ConfState, createConfState, readConfState, writeConfState, Entry, createEntry, readEntry, writeEntry, HardState, createHardState, readHardState, writeHardState, Message, createMessage, readMessage, writeMessage } from './raft.js';
 import { AdmittedImage, createAdmittedImage, readAdmittedImage, writeAdmittedImage } from './swarm.js';
 
-export const LogLineKind = globalThis.Object.freeze({
+export const LogLineKind = /* @__PURE__ */ globalThis.Object.freeze({
   LOG_CAUGHT_UP: 0,
   LOG_STDOUT: 1,
   LOG_STDERR: 2,
 });
 
-export const BackendFaultKind = globalThis.Object.freeze({
+export const BackendFaultKind = /* @__PURE__ */ globalThis.Object.freeze({
   SILENT: 0,
   TLS: 1,
 });
 
-export const CaptureVolumesRequestStep = globalThis.Object.freeze({
+export const CaptureVolumesRequestStep = /* @__PURE__ */ globalThis.Object.freeze({
   PREPARE: 0,
   FINISH: 1,
   LIVE: 2,
 });
 
-export const EndpointRole = globalThis.Object.freeze({
+export const EndpointRole = /* @__PURE__ */ globalThis.Object.freeze({
   ROLE_NONE: 0,
   ROLE_PRIMARY: 1,
   ROLE_REPLICA: 2,
 });
 
-export const EndpointState = globalThis.Object.freeze({
+export const EndpointState = /* @__PURE__ */ globalThis.Object.freeze({
   ENDPOINT_STARTING: 0,
   ENDPOINT_READY: 1,
   ENDPOINT_DRAINING: 2,
@@ -56,7 +56,7 @@ export function readBackupVolumeRequest(r, end) {
   }
   return m;
 }
-export const BackupVolumeRequest = messageType('shoal.v1.BackupVolumeRequest', createBackupVolumeRequest, writeBackupVolumeRequest, readBackupVolumeRequest);
+export const BackupVolumeRequest = /* @__PURE__ */ messageType('shoal.v1.BackupVolumeRequest', createBackupVolumeRequest, writeBackupVolumeRequest, readBackupVolumeRequest);
 
 export function createBackupVolumeResponse(init) {
   return { data: emptyBytes, note: '', ...init };
@@ -85,7 +85,7 @@ export function readBackupVolumeResponse(r, end) {
   }
   return m;
 }
-export const BackupVolumeResponse = messageType('shoal.v1.BackupVolumeResponse', createBackupVolumeResponse, writeBackupVolumeResponse, readBackupVolumeResponse);
+export const BackupVolumeResponse = /* @__PURE__ */ messageType('shoal.v1.BackupVolumeResponse', createBackupVolumeResponse, writeBackupVolumeResponse, readBackupVolumeResponse);
 
 export function createRestoreVolumeRequest(init) {
   return { name: '', force: false, data: emptyBytes, allowsUsers: false, ...init };
@@ -124,7 +124,7 @@ export function readRestoreVolumeRequest(r, end) {
   }
   return m;
 }
-export const RestoreVolumeRequest = messageType('shoal.v1.RestoreVolumeRequest', createRestoreVolumeRequest, writeRestoreVolumeRequest, readRestoreVolumeRequest);
+export const RestoreVolumeRequest = /* @__PURE__ */ messageType('shoal.v1.RestoreVolumeRequest', createRestoreVolumeRequest, writeRestoreVolumeRequest, readRestoreVolumeRequest);
 
 export function createRestoreVolumeResponse(init) {
   return { notes: emptyList, ...init };
@@ -148,7 +148,7 @@ export function readRestoreVolumeResponse(r, end) {
   }
   return m;
 }
-export const RestoreVolumeResponse = messageType('shoal.v1.RestoreVolumeResponse', createRestoreVolumeResponse, writeRestoreVolumeResponse, readRestoreVolumeResponse);
+export const RestoreVolumeResponse = /* @__PURE__ */ messageType('shoal.v1.RestoreVolumeResponse', createRestoreVolumeResponse, writeRestoreVolumeResponse, readRestoreVolumeResponse);
 
 export function createInspectNodeVolumeRequest(init) {
   return { name: '', ...init };
@@ -172,7 +172,7 @@ export function readInspectNodeVolumeRequest(r, end) {
   }
   return m;
 }
-export const InspectNodeVolumeRequest = messageType('shoal.v1.InspectNodeVolumeRequest', createInspectNodeVolumeRequest, writeInspectNodeVolumeRequest, readInspectNodeVolumeRequest);
+export const InspectNodeVolumeRequest = /* @__PURE__ */ messageType('shoal.v1.InspectNodeVolumeRequest', createInspectNodeVolumeRequest, writeInspectNodeVolumeRequest, readInspectNodeVolumeRequest);
 
 export function createInspectNodeVolumeResponse(init) {
   return { json: '', ...init };
@@ -196,7 +196,7 @@ export function readInspectNodeVolumeResponse(r, end) {
   }
   return m;
 }
-export const InspectNodeVolumeResponse = messageType('shoal.v1.InspectNodeVolumeResponse', createInspectNodeVolumeResponse, writeInspectNodeVolumeResponse, readInspectNodeVolumeResponse);
+export const InspectNodeVolumeResponse = /* @__PURE__ */ messageType('shoal.v1.InspectNodeVolumeResponse', createInspectNodeVolumeResponse, writeInspectNodeVolumeResponse, readInspectNodeVolumeResponse);
 
 export function createRemoveNodeVolumeRequest(init) {
   return { name: '', force: false, ...init };
@@ -225,7 +225,7 @@ export function readRemoveNodeVolumeRequest(r, end) {
   }
   return m;
 }
-export const RemoveNodeVolumeRequest = messageType('shoal.v1.RemoveNodeVolumeRequest', createRemoveNodeVolumeRequest, writeRemoveNodeVolumeRequest, readRemoveNodeVolumeRequest);
+export const RemoveNodeVolumeRequest = /* @__PURE__ */ messageType('shoal.v1.RemoveNodeVolumeRequest', createRemoveNodeVolumeRequest, writeRemoveNodeVolumeRequest, readRemoveNodeVolumeRequest);
 
 export function createRemoveNodeVolumeResponse(init) {
   return { ...init };
@@ -244,7 +244,7 @@ export function readRemoveNodeVolumeResponse(r, end) {
   }
   return m;
 }
-export const RemoveNodeVolumeResponse = messageType('shoal.v1.RemoveNodeVolumeResponse', createRemoveNodeVolumeResponse, writeRemoveNodeVolumeResponse, readRemoveNodeVolumeResponse);
+export const RemoveNodeVolumeResponse = /* @__PURE__ */ messageType('shoal.v1.RemoveNodeVolumeResponse', createRemoveNodeVolumeResponse, writeRemoveNodeVolumeResponse, readRemoveNodeVolumeResponse);
 
 export function createInspectMountsRequest(init) {
   return { bindSources: emptyList, volumes: emptyList, ...init };
@@ -273,7 +273,7 @@ export function readInspectMountsRequest(r, end) {
   }
   return m;
 }
-export const InspectMountsRequest = messageType('shoal.v1.InspectMountsRequest', createInspectMountsRequest, writeInspectMountsRequest, readInspectMountsRequest);
+export const InspectMountsRequest = /* @__PURE__ */ messageType('shoal.v1.InspectMountsRequest', createInspectMountsRequest, writeInspectMountsRequest, readInspectMountsRequest);
 
 export function createInspectMountsResponse(init) {
   return { missingSources: emptyList, volumes: emptyList, sharedSources: emptyList, ...init };
@@ -307,7 +307,7 @@ export function readInspectMountsResponse(r, end) {
   }
   return m;
 }
-export const InspectMountsResponse = messageType('shoal.v1.InspectMountsResponse', createInspectMountsResponse, writeInspectMountsResponse, readInspectMountsResponse);
+export const InspectMountsResponse = /* @__PURE__ */ messageType('shoal.v1.InspectMountsResponse', createInspectMountsResponse, writeInspectMountsResponse, readInspectMountsResponse);
 
 export function createFindWrittenPathsRequest(init) {
   return { taskId: '', paths: emptyList, ...init };
@@ -336,7 +336,7 @@ export function readFindWrittenPathsRequest(r, end) {
   }
   return m;
 }
-export const FindWrittenPathsRequest = messageType('shoal.v1.FindWrittenPathsRequest', createFindWrittenPathsRequest, writeFindWrittenPathsRequest, readFindWrittenPathsRequest);
+export const FindWrittenPathsRequest = /* @__PURE__ */ messageType('shoal.v1.FindWrittenPathsRequest', createFindWrittenPathsRequest, writeFindWrittenPathsRequest, readFindWrittenPathsRequest);
 
 export function createFindWrittenPathsResponse(init) {
   return { paths: emptyList, ...init };
@@ -360,7 +360,7 @@ export function readFindWrittenPathsResponse(r, end) {
   }
   return m;
 }
-export const FindWrittenPathsResponse = messageType('shoal.v1.FindWrittenPathsResponse', createFindWrittenPathsResponse, writeFindWrittenPathsResponse, readFindWrittenPathsResponse);
+export const FindWrittenPathsResponse = /* @__PURE__ */ messageType('shoal.v1.FindWrittenPathsResponse', createFindWrittenPathsResponse, writeFindWrittenPathsResponse, readFindWrittenPathsResponse);
 
 export function createCarriedVolumeState(init) {
   return { name: '', isWritten: false, taken: '', declined: '', ...init };
@@ -399,7 +399,7 @@ export function readCarriedVolumeState(r, end) {
   }
   return m;
 }
-export const CarriedVolumeState = messageType('shoal.v1.CarriedVolumeState', createCarriedVolumeState, writeCarriedVolumeState, readCarriedVolumeState);
+export const CarriedVolumeState = /* @__PURE__ */ messageType('shoal.v1.CarriedVolumeState', createCarriedVolumeState, writeCarriedVolumeState, readCarriedVolumeState);
 
 export function createReadLogsRequest(init) {
   return { selection: undefined, tasks: emptyList, ...init };
@@ -428,7 +428,7 @@ export function readReadLogsRequest(r, end) {
   }
   return m;
 }
-export const ReadLogsRequest = messageType('shoal.v1.ReadLogsRequest', createReadLogsRequest, writeReadLogsRequest, readReadLogsRequest);
+export const ReadLogsRequest = /* @__PURE__ */ messageType('shoal.v1.ReadLogsRequest', createReadLogsRequest, writeReadLogsRequest, readReadLogsRequest);
 
 export function createLogSelection(init) {
   return { stdout: false, stderr: false, follow: false, sinceMs: 0, untilMs: 0, acceptsRuns: false, host: '', ...init };
@@ -482,7 +482,7 @@ export function readLogSelection(r, end) {
   }
   return m;
 }
-export const LogSelection = messageType('shoal.v1.LogSelection', createLogSelection, writeLogSelection, readLogSelection);
+export const LogSelection = /* @__PURE__ */ messageType('shoal.v1.LogSelection', createLogSelection, writeLogSelection, readLogSelection);
 
 export function createTaskLogRequest(init) {
   return { taskId: '', tail: undefined, after: '', ...init };
@@ -516,7 +516,7 @@ export function readTaskLogRequest(r, end) {
   }
   return m;
 }
-export const TaskLogRequest = messageType('shoal.v1.TaskLogRequest', createTaskLogRequest, writeTaskLogRequest, readTaskLogRequest);
+export const TaskLogRequest = /* @__PURE__ */ messageType('shoal.v1.TaskLogRequest', createTaskLogRequest, writeTaskLogRequest, readTaskLogRequest);
 
 export function createReadLogsResponse(init) {
   return { lines: emptyList, ...init };
@@ -540,7 +540,7 @@ export function readReadLogsResponse(r, end) {
   }
   return m;
 }
-export const ReadLogsResponse = messageType('shoal.v1.ReadLogsResponse', createReadLogsResponse, writeReadLogsResponse, readReadLogsResponse);
+export const ReadLogsResponse = /* @__PURE__ */ messageType('shoal.v1.ReadLogsResponse', createReadLogsResponse, writeReadLogsResponse, readReadLogsResponse);
 
 export function createTaskLogLine(init) {
   return { task: 0, time: '', kind: 0, data: emptyBytes, attributes: emptyMap, moreLines: 0, ...init };
@@ -602,7 +602,7 @@ export function readTaskLogLine(r, end) {
   }
   return m;
 }
-export const TaskLogLine = messageType('shoal.v1.TaskLogLine', createTaskLogLine, writeTaskLogLine, readTaskLogLine);
+export const TaskLogLine = /* @__PURE__ */ messageType('shoal.v1.TaskLogLine', createTaskLogLine, writeTaskLogLine, readTaskLogLine);
 
 export function createRunInTaskRequest(init) {
   return { start: undefined, stdin: emptyBytes, endsStdin: false, resize: undefined, leaves: false, ...init };
@@ -646,7 +646,7 @@ export function readRunInTaskRequest(r, end) {
   }
   return m;
 }
-export const RunInTaskRequest = messageType('shoal.v1.RunInTaskRequest', createRunInTaskRequest, writeRunInTaskRequest, readRunInTaskRequest);
+export const RunInTaskRequest = /* @__PURE__ */ messageType('shoal.v1.RunInTaskRequest', createRunInTaskRequest, writeRunInTaskRequest, readRunInTaskRequest);
 
 export function createTaskCommand(init) {
   return { taskId: '', command: emptyList, env: emptyList, workingDirectory: '', user: '', isPrivileged: false, hasTerminal: false, size: undefined, stdin: false, stdout: false, stderr: false, execId: '', requester: undefined, isMain: false, ...init };
@@ -735,7 +735,7 @@ export function readTaskCommand(r, end) {
   }
   return m;
 }
-export const TaskCommand = messageType('shoal.v1.TaskCommand', createTaskCommand, writeTaskCommand, readTaskCommand);
+export const TaskCommand = /* @__PURE__ */ messageType('shoal.v1.TaskCommand', createTaskCommand, writeTaskCommand, readTaskCommand);
 
 export function createConnectToTaskRequest(init) {
   return { start: undefined, bytes: undefined, ...init };
@@ -764,7 +764,7 @@ export function readConnectToTaskRequest(r, end) {
   }
   return m;
 }
-export const ConnectToTaskRequest = messageType('shoal.v1.ConnectToTaskRequest', createConnectToTaskRequest, writeConnectToTaskRequest, readConnectToTaskRequest);
+export const ConnectToTaskRequest = /* @__PURE__ */ messageType('shoal.v1.ConnectToTaskRequest', createConnectToTaskRequest, writeConnectToTaskRequest, readConnectToTaskRequest);
 
 export function createTaskPort(init) {
   return { taskId: '', port: 0, requester: undefined, ...init };
@@ -798,7 +798,7 @@ export function readTaskPort(r, end) {
   }
   return m;
 }
-export const TaskPort = messageType('shoal.v1.TaskPort', createTaskPort, writeTaskPort, readTaskPort);
+export const TaskPort = /* @__PURE__ */ messageType('shoal.v1.TaskPort', createTaskPort, writeTaskPort, readTaskPort);
 
 export function createTaskBytes(init) {
   return { data: emptyBytes, isEnd: false, ...init };
@@ -827,7 +827,7 @@ export function readTaskBytes(r, end) {
   }
   return m;
 }
-export const TaskBytes = messageType('shoal.v1.TaskBytes', createTaskBytes, writeTaskBytes, readTaskBytes);
+export const TaskBytes = /* @__PURE__ */ messageType('shoal.v1.TaskBytes', createTaskBytes, writeTaskBytes, readTaskBytes);
 
 export function createRequester(init) {
   return { pid: undefined, uid: undefined, loginUid: undefined, ...init };
@@ -861,7 +861,7 @@ export function readRequester(r, end) {
   }
   return m;
 }
-export const Requester = messageType('shoal.v1.Requester', createRequester, writeRequester, readRequester);
+export const Requester = /* @__PURE__ */ messageType('shoal.v1.Requester', createRequester, writeRequester, readRequester);
 
 export function createWindowSize(init) {
   return { columns: 0, rows: 0, ...init };
@@ -890,7 +890,7 @@ export function readWindowSize(r, end) {
   }
   return m;
 }
-export const WindowSize = messageType('shoal.v1.WindowSize', createWindowSize, writeWindowSize, readWindowSize);
+export const WindowSize = /* @__PURE__ */ messageType('shoal.v1.WindowSize', createWindowSize, writeWindowSize, readWindowSize);
 
 export function createRunInTaskResponse(init) {
   return { stdout: emptyBytes, stderr: emptyBytes, exitCode: undefined, ...init };
@@ -924,7 +924,7 @@ export function readRunInTaskResponse(r, end) {
   }
   return m;
 }
-export const RunInTaskResponse = messageType('shoal.v1.RunInTaskResponse', createRunInTaskResponse, writeRunInTaskResponse, readRunInTaskResponse);
+export const RunInTaskResponse = /* @__PURE__ */ messageType('shoal.v1.RunInTaskResponse', createRunInTaskResponse, writeRunInTaskResponse, readRunInTaskResponse);
 
 export function createReadUsageHistoryRequest(init) {
   return { serviceId: '', nowMs: 0, ...init };
@@ -953,7 +953,7 @@ export function readReadUsageHistoryRequest(r, end) {
   }
   return m;
 }
-export const ReadUsageHistoryRequest = messageType('shoal.v1.ReadUsageHistoryRequest', createReadUsageHistoryRequest, writeReadUsageHistoryRequest, readReadUsageHistoryRequest);
+export const ReadUsageHistoryRequest = /* @__PURE__ */ messageType('shoal.v1.ReadUsageHistoryRequest', createReadUsageHistoryRequest, writeReadUsageHistoryRequest, readReadUsageHistoryRequest);
 
 export function createReadUsageHistoryResponse(init) {
   return { cpus: emptyList, memoryBytes: emptyList, readRates: emptyList, writeRates: emptyList, diskUsedBytes: emptyList, cpuCount: 0, memoryTotalBytes: 0, diskTotalBytes: 0, ...init };
@@ -1047,7 +1047,7 @@ export function readReadUsageHistoryResponse(r, end) {
   }
   return m;
 }
-export const ReadUsageHistoryResponse = messageType('shoal.v1.ReadUsageHistoryResponse', createReadUsageHistoryResponse, writeReadUsageHistoryResponse, readReadUsageHistoryResponse);
+export const ReadUsageHistoryResponse = /* @__PURE__ */ messageType('shoal.v1.ReadUsageHistoryResponse', createReadUsageHistoryResponse, writeReadUsageHistoryResponse, readReadUsageHistoryResponse);
 
 export function createCheckTaskPortsRequest(init) {
   return { taskId: '', ports: emptyList, ...init };
@@ -1083,7 +1083,7 @@ export function readCheckTaskPortsRequest(r, end) {
   }
   return m;
 }
-export const CheckTaskPortsRequest = messageType('shoal.v1.CheckTaskPortsRequest', createCheckTaskPortsRequest, writeCheckTaskPortsRequest, readCheckTaskPortsRequest);
+export const CheckTaskPortsRequest = /* @__PURE__ */ messageType('shoal.v1.CheckTaskPortsRequest', createCheckTaskPortsRequest, writeCheckTaskPortsRequest, readCheckTaskPortsRequest);
 
 export function createCheckTaskPortsResponse(init) {
   return { closedPort: 0, advice: '', instead: '', areAllClosed: false, ...init };
@@ -1122,7 +1122,7 @@ export function readCheckTaskPortsResponse(r, end) {
   }
   return m;
 }
-export const CheckTaskPortsResponse = messageType('shoal.v1.CheckTaskPortsResponse', createCheckTaskPortsResponse, writeCheckTaskPortsResponse, readCheckTaskPortsResponse);
+export const CheckTaskPortsResponse = /* @__PURE__ */ messageType('shoal.v1.CheckTaskPortsResponse', createCheckTaskPortsResponse, writeCheckTaskPortsResponse, readCheckTaskPortsResponse);
 
 export function createListTaskProcessesRequest(init) {
   return { taskId: '', psArgs: '', ...init };
@@ -1151,7 +1151,7 @@ export function readListTaskProcessesRequest(r, end) {
   }
   return m;
 }
-export const ListTaskProcessesRequest = messageType('shoal.v1.ListTaskProcessesRequest', createListTaskProcessesRequest, writeListTaskProcessesRequest, readListTaskProcessesRequest);
+export const ListTaskProcessesRequest = /* @__PURE__ */ messageType('shoal.v1.ListTaskProcessesRequest', createListTaskProcessesRequest, writeListTaskProcessesRequest, readListTaskProcessesRequest);
 
 export function createListTaskProcessesResponse(init) {
   return { titles: emptyList, processes: emptyList, ...init };
@@ -1180,7 +1180,7 @@ export function readListTaskProcessesResponse(r, end) {
   }
   return m;
 }
-export const ListTaskProcessesResponse = messageType('shoal.v1.ListTaskProcessesResponse', createListTaskProcessesResponse, writeListTaskProcessesResponse, readListTaskProcessesResponse);
+export const ListTaskProcessesResponse = /* @__PURE__ */ messageType('shoal.v1.ListTaskProcessesResponse', createListTaskProcessesResponse, writeListTaskProcessesResponse, readListTaskProcessesResponse);
 
 export function createProcessRow(init) {
   return { fields: emptyList, ...init };
@@ -1204,7 +1204,7 @@ export function readProcessRow(r, end) {
   }
   return m;
 }
-export const ProcessRow = messageType('shoal.v1.ProcessRow', createProcessRow, writeProcessRow, readProcessRow);
+export const ProcessRow = /* @__PURE__ */ messageType('shoal.v1.ProcessRow', createProcessRow, writeProcessRow, readProcessRow);
 
 export function createWatchTaskUsageRequest(init) {
   return { taskIds: emptyList, ...init };
@@ -1228,7 +1228,7 @@ export function readWatchTaskUsageRequest(r, end) {
   }
   return m;
 }
-export const WatchTaskUsageRequest = messageType('shoal.v1.WatchTaskUsageRequest', createWatchTaskUsageRequest, writeWatchTaskUsageRequest, readWatchTaskUsageRequest);
+export const WatchTaskUsageRequest = /* @__PURE__ */ messageType('shoal.v1.WatchTaskUsageRequest', createWatchTaskUsageRequest, writeWatchTaskUsageRequest, readWatchTaskUsageRequest);
 
 export function createWatchTaskUsageResponse(init) {
   return { usages: emptyList, ...init };
@@ -1252,7 +1252,7 @@ export function readWatchTaskUsageResponse(r, end) {
   }
   return m;
 }
-export const WatchTaskUsageResponse = messageType('shoal.v1.WatchTaskUsageResponse', createWatchTaskUsageResponse, writeWatchTaskUsageResponse, readWatchTaskUsageResponse);
+export const WatchTaskUsageResponse = /* @__PURE__ */ messageType('shoal.v1.WatchTaskUsageResponse', createWatchTaskUsageResponse, writeWatchTaskUsageResponse, readWatchTaskUsageResponse);
 
 export function createTaskUsage(init) {
   return { taskId: '', cpuNs: 0, memoryBytes: 0, memoryLimitBytes: 0, receivedBytes: 0, sentBytes: 0, readBytes: 0, writtenBytes: 0, processes: 0, cpuTotalUs: 0, readAtMs: 0, ...init };
@@ -1326,7 +1326,7 @@ export function readTaskUsage(r, end) {
   }
   return m;
 }
-export const TaskUsage = messageType('shoal.v1.TaskUsage', createTaskUsage, writeTaskUsage, readTaskUsage);
+export const TaskUsage = /* @__PURE__ */ messageType('shoal.v1.TaskUsage', createTaskUsage, writeTaskUsage, readTaskUsage);
 
 export function createStatTaskFileRequest(init) {
   return { taskId: '', path: '', ...init };
@@ -1355,7 +1355,7 @@ export function readStatTaskFileRequest(r, end) {
   }
   return m;
 }
-export const StatTaskFileRequest = messageType('shoal.v1.StatTaskFileRequest', createStatTaskFileRequest, writeStatTaskFileRequest, readStatTaskFileRequest);
+export const StatTaskFileRequest = /* @__PURE__ */ messageType('shoal.v1.StatTaskFileRequest', createStatTaskFileRequest, writeStatTaskFileRequest, readStatTaskFileRequest);
 
 export function createStatTaskFileResponse(init) {
   return { file: undefined, ...init };
@@ -1379,7 +1379,7 @@ export function readStatTaskFileResponse(r, end) {
   }
   return m;
 }
-export const StatTaskFileResponse = messageType('shoal.v1.StatTaskFileResponse', createStatTaskFileResponse, writeStatTaskFileResponse, readStatTaskFileResponse);
+export const StatTaskFileResponse = /* @__PURE__ */ messageType('shoal.v1.StatTaskFileResponse', createStatTaskFileResponse, writeStatTaskFileResponse, readStatTaskFileResponse);
 
 export function createTaskFile(init) {
   return { name: '', sizeBytes: 0, mode: 0, modifiedMs: 0, linkTarget: '', canKeepNewer: false, ...init };
@@ -1428,7 +1428,7 @@ export function readTaskFile(r, end) {
   }
   return m;
 }
-export const TaskFile = messageType('shoal.v1.TaskFile', createTaskFile, writeTaskFile, readTaskFile);
+export const TaskFile = /* @__PURE__ */ messageType('shoal.v1.TaskFile', createTaskFile, writeTaskFile, readTaskFile);
 
 export function createReadTaskFilesRequest(init) {
   return { taskId: '', path: '', ...init };
@@ -1457,7 +1457,7 @@ export function readReadTaskFilesRequest(r, end) {
   }
   return m;
 }
-export const ReadTaskFilesRequest = messageType('shoal.v1.ReadTaskFilesRequest', createReadTaskFilesRequest, writeReadTaskFilesRequest, readReadTaskFilesRequest);
+export const ReadTaskFilesRequest = /* @__PURE__ */ messageType('shoal.v1.ReadTaskFilesRequest', createReadTaskFilesRequest, writeReadTaskFilesRequest, readReadTaskFilesRequest);
 
 export function createReadTaskFilesResponse(init) {
   return { file: undefined, data: emptyBytes, ...init };
@@ -1486,7 +1486,7 @@ export function readReadTaskFilesResponse(r, end) {
   }
   return m;
 }
-export const ReadTaskFilesResponse = messageType('shoal.v1.ReadTaskFilesResponse', createReadTaskFilesResponse, writeReadTaskFilesResponse, readReadTaskFilesResponse);
+export const ReadTaskFilesResponse = /* @__PURE__ */ messageType('shoal.v1.ReadTaskFilesResponse', createReadTaskFilesResponse, writeReadTaskFilesResponse, readReadTaskFilesResponse);
 
 export function createWriteTaskFilesRequest(init) {
   return { start: undefined, data: emptyBytes, ...init };
@@ -1515,7 +1515,7 @@ export function readWriteTaskFilesRequest(r, end) {
   }
   return m;
 }
-export const WriteTaskFilesRequest = messageType('shoal.v1.WriteTaskFilesRequest', createWriteTaskFilesRequest, writeWriteTaskFilesRequest, readWriteTaskFilesRequest);
+export const WriteTaskFilesRequest = /* @__PURE__ */ messageType('shoal.v1.WriteTaskFilesRequest', createWriteTaskFilesRequest, writeWriteTaskFilesRequest, readWriteTaskFilesRequest);
 
 export function createWriteTaskFilesStart(init) {
   return { taskId: '', path: '', keepsKinds: false, belongsToUser: false, keepsNewer: false, ...init };
@@ -1559,7 +1559,7 @@ export function readWriteTaskFilesStart(r, end) {
   }
   return m;
 }
-export const WriteTaskFilesStart = messageType('shoal.v1.WriteTaskFilesStart', createWriteTaskFilesStart, writeWriteTaskFilesStart, readWriteTaskFilesStart);
+export const WriteTaskFilesStart = /* @__PURE__ */ messageType('shoal.v1.WriteTaskFilesStart', createWriteTaskFilesStart, writeWriteTaskFilesStart, readWriteTaskFilesStart);
 
 export function createWriteTaskFilesResponse(init) {
   return { ...init };
@@ -1578,7 +1578,7 @@ export function readWriteTaskFilesResponse(r, end) {
   }
   return m;
 }
-export const WriteTaskFilesResponse = messageType('shoal.v1.WriteTaskFilesResponse', createWriteTaskFilesResponse, writeWriteTaskFilesResponse, readWriteTaskFilesResponse);
+export const WriteTaskFilesResponse = /* @__PURE__ */ messageType('shoal.v1.WriteTaskFilesResponse', createWriteTaskFilesResponse, writeWriteTaskFilesResponse, readWriteTaskFilesResponse);
 
 export function createTryEncryptionRequest(init) {
   return { ...init };
@@ -1597,7 +1597,7 @@ export function readTryEncryptionRequest(r, end) {
   }
   return m;
 }
-export const TryEncryptionRequest = messageType('shoal.v1.TryEncryptionRequest', createTryEncryptionRequest, writeTryEncryptionRequest, readTryEncryptionRequest);
+export const TryEncryptionRequest = /* @__PURE__ */ messageType('shoal.v1.TryEncryptionRequest', createTryEncryptionRequest, writeTryEncryptionRequest, readTryEncryptionRequest);
 
 export function createTryEncryptionResponse(init) {
   return { silentNodes: emptyList, ...init };
@@ -1621,7 +1621,7 @@ export function readTryEncryptionResponse(r, end) {
   }
   return m;
 }
-export const TryEncryptionResponse = messageType('shoal.v1.TryEncryptionResponse', createTryEncryptionResponse, writeTryEncryptionResponse, readTryEncryptionResponse);
+export const TryEncryptionResponse = /* @__PURE__ */ messageType('shoal.v1.TryEncryptionResponse', createTryEncryptionResponse, writeTryEncryptionResponse, readTryEncryptionResponse);
 
 export function createVerifyNetworksRequest(init) {
   return { tableVersions: emptyMap, ...init };
@@ -1658,7 +1658,7 @@ export function readVerifyNetworksRequest(r, end) {
   }
   return m;
 }
-export const VerifyNetworksRequest = messageType('shoal.v1.VerifyNetworksRequest', createVerifyNetworksRequest, writeVerifyNetworksRequest, readVerifyNetworksRequest);
+export const VerifyNetworksRequest = /* @__PURE__ */ messageType('shoal.v1.VerifyNetworksRequest', createVerifyNetworksRequest, writeVerifyNetworksRequest, readVerifyNetworksRequest);
 
 export function createVerifyNetworksResponse(init) {
   return { differences: emptyMap, applied: emptyMap, silentNodes: emptyList, ...init };
@@ -1718,7 +1718,7 @@ export function readVerifyNetworksResponse(r, end) {
   }
   return m;
 }
-export const VerifyNetworksResponse = messageType('shoal.v1.VerifyNetworksResponse', createVerifyNetworksResponse, writeVerifyNetworksResponse, readVerifyNetworksResponse);
+export const VerifyNetworksResponse = /* @__PURE__ */ messageType('shoal.v1.VerifyNetworksResponse', createVerifyNetworksResponse, writeVerifyNetworksResponse, readVerifyNetworksResponse);
 
 export function createWatchEventsRequest(init) {
   return { after: undefined, ...init };
@@ -1742,7 +1742,7 @@ export function readWatchEventsRequest(r, end) {
   }
   return m;
 }
-export const WatchEventsRequest = messageType('shoal.v1.WatchEventsRequest', createWatchEventsRequest, writeWatchEventsRequest, readWatchEventsRequest);
+export const WatchEventsRequest = /* @__PURE__ */ messageType('shoal.v1.WatchEventsRequest', createWatchEventsRequest, writeWatchEventsRequest, readWatchEventsRequest);
 
 export function createNodeEventPlace(init) {
   return { timeMs: 0, count: 0, ...init };
@@ -1771,7 +1771,7 @@ export function readNodeEventPlace(r, end) {
   }
   return m;
 }
-export const NodeEventPlace = messageType('shoal.v1.NodeEventPlace', createNodeEventPlace, writeNodeEventPlace, readNodeEventPlace);
+export const NodeEventPlace = /* @__PURE__ */ messageType('shoal.v1.NodeEventPlace', createNodeEventPlace, writeNodeEventPlace, readNodeEventPlace);
 
 export function createWatchEventsResponse(init) {
   return { event: undefined, caughtUp: undefined, ...init };
@@ -1800,7 +1800,7 @@ export function readWatchEventsResponse(r, end) {
   }
   return m;
 }
-export const WatchEventsResponse = messageType('shoal.v1.WatchEventsResponse', createWatchEventsResponse, writeWatchEventsResponse, readWatchEventsResponse);
+export const WatchEventsResponse = /* @__PURE__ */ messageType('shoal.v1.WatchEventsResponse', createWatchEventsResponse, writeWatchEventsResponse, readWatchEventsResponse);
 
 export function createNodeEvent(init) {
   return { type: '', action: '', id: '', attributes: emptyMap, timeMs: 0, ...init };
@@ -1857,7 +1857,7 @@ export function readNodeEvent(r, end) {
   }
   return m;
 }
-export const NodeEvent = messageType('shoal.v1.NodeEvent', createNodeEvent, writeNodeEvent, readNodeEvent);
+export const NodeEvent = /* @__PURE__ */ messageType('shoal.v1.NodeEvent', createNodeEvent, writeNodeEvent, readNodeEvent);
 
 export function createRunTakeoverStepRequest(init) {
   return { step: '', request: emptyBytes, ...init };
@@ -1886,7 +1886,7 @@ export function readRunTakeoverStepRequest(r, end) {
   }
   return m;
 }
-export const RunTakeoverStepRequest = messageType('shoal.v1.RunTakeoverStepRequest', createRunTakeoverStepRequest, writeRunTakeoverStepRequest, readRunTakeoverStepRequest);
+export const RunTakeoverStepRequest = /* @__PURE__ */ messageType('shoal.v1.RunTakeoverStepRequest', createRunTakeoverStepRequest, writeRunTakeoverStepRequest, readRunTakeoverStepRequest);
 
 export function createRunTakeoverStepResponse(init) {
   return { progress: '', result: emptyBytes, ...init };
@@ -1915,7 +1915,7 @@ export function readRunTakeoverStepResponse(r, end) {
   }
   return m;
 }
-export const RunTakeoverStepResponse = messageType('shoal.v1.RunTakeoverStepResponse', createRunTakeoverStepResponse, writeRunTakeoverStepResponse, readRunTakeoverStepResponse);
+export const RunTakeoverStepResponse = /* @__PURE__ */ messageType('shoal.v1.RunTakeoverStepResponse', createRunTakeoverStepResponse, writeRunTakeoverStepResponse, readRunTakeoverStepResponse);
 
 export function createFindProgramsRequest(init) {
   return { programs: emptyList, ...init };
@@ -1939,7 +1939,7 @@ export function readFindProgramsRequest(r, end) {
   }
   return m;
 }
-export const FindProgramsRequest = messageType('shoal.v1.FindProgramsRequest', createFindProgramsRequest, writeFindProgramsRequest, readFindProgramsRequest);
+export const FindProgramsRequest = /* @__PURE__ */ messageType('shoal.v1.FindProgramsRequest', createFindProgramsRequest, writeFindProgramsRequest, readFindProgramsRequest);
 
 export function createFindProgramsResponse(init) {
   return { missing: emptyList, ...init };
@@ -1963,7 +1963,7 @@ export function readFindProgramsResponse(r, end) {
   }
   return m;
 }
-export const FindProgramsResponse = messageType('shoal.v1.FindProgramsResponse', createFindProgramsResponse, writeFindProgramsResponse, readFindProgramsResponse);
+export const FindProgramsResponse = /* @__PURE__ */ messageType('shoal.v1.FindProgramsResponse', createFindProgramsResponse, writeFindProgramsResponse, readFindProgramsResponse);
 
 export function createLogStamp(init) {
   return { id: '', term: 0, bytes: 0, ...init };
@@ -1997,7 +1997,7 @@ export function readLogStamp(r, end) {
   }
   return m;
 }
-export const LogStamp = messageType('shoal.v1.LogStamp', createLogStamp, writeLogStamp, readLogStamp);
+export const LogStamp = /* @__PURE__ */ messageType('shoal.v1.LogStamp', createLogStamp, writeLogStamp, readLogStamp);
 
 export function createSyncLogCopiesRequest(init) {
   return { removedIds: emptyList, stamp: undefined, data: emptyBytes, lists: false, ...init };
@@ -2036,7 +2036,7 @@ export function readSyncLogCopiesRequest(r, end) {
   }
   return m;
 }
-export const SyncLogCopiesRequest = messageType('shoal.v1.SyncLogCopiesRequest', createSyncLogCopiesRequest, writeSyncLogCopiesRequest, readSyncLogCopiesRequest);
+export const SyncLogCopiesRequest = /* @__PURE__ */ messageType('shoal.v1.SyncLogCopiesRequest', createSyncLogCopiesRequest, writeSyncLogCopiesRequest, readSyncLogCopiesRequest);
 
 export function createSyncLogCopiesResponse(init) {
   return { stamps: emptyList, ...init };
@@ -2060,7 +2060,7 @@ export function readSyncLogCopiesResponse(r, end) {
   }
   return m;
 }
-export const SyncLogCopiesResponse = messageType('shoal.v1.SyncLogCopiesResponse', createSyncLogCopiesResponse, writeSyncLogCopiesResponse, readSyncLogCopiesResponse);
+export const SyncLogCopiesResponse = /* @__PURE__ */ messageType('shoal.v1.SyncLogCopiesResponse', createSyncLogCopiesResponse, writeSyncLogCopiesResponse, readSyncLogCopiesResponse);
 
 export function createReadLogCopyRequest(init) {
   return { stamp: undefined, ...init };
@@ -2084,7 +2084,7 @@ export function readReadLogCopyRequest(r, end) {
   }
   return m;
 }
-export const ReadLogCopyRequest = messageType('shoal.v1.ReadLogCopyRequest', createReadLogCopyRequest, writeReadLogCopyRequest, readReadLogCopyRequest);
+export const ReadLogCopyRequest = /* @__PURE__ */ messageType('shoal.v1.ReadLogCopyRequest', createReadLogCopyRequest, writeReadLogCopyRequest, readReadLogCopyRequest);
 
 export function createReadLogCopyResponse(init) {
   return { data: emptyBytes, ...init };
@@ -2108,7 +2108,7 @@ export function readReadLogCopyResponse(r, end) {
   }
   return m;
 }
-export const ReadLogCopyResponse = messageType('shoal.v1.ReadLogCopyResponse', createReadLogCopyResponse, writeReadLogCopyResponse, readReadLogCopyResponse);
+export const ReadLogCopyResponse = /* @__PURE__ */ messageType('shoal.v1.ReadLogCopyResponse', createReadLogCopyResponse, writeReadLogCopyResponse, readReadLogCopyResponse);
 
 export function createEdgeUpdate(init) {
   return { version: 0, settings: undefined, setCertificates: emptyList, removedCertificates: emptyList, setChallenges: emptyMap, removedChallenges: emptyList, isComplete: false, ...init };
@@ -2175,7 +2175,7 @@ export function readEdgeUpdate(r, end) {
   }
   return m;
 }
-export const EdgeUpdate = messageType('shoal.v1.EdgeUpdate', createEdgeUpdate, writeEdgeUpdate, readEdgeUpdate);
+export const EdgeUpdate = /* @__PURE__ */ messageType('shoal.v1.EdgeUpdate', createEdgeUpdate, writeEdgeUpdate, readEdgeUpdate);
 
 export function createEdgeSettings(init) {
   return { isServing: false, trustedProxies: emptyList, isLeaving: false, usersKey: '', ...init };
@@ -2214,7 +2214,7 @@ export function readEdgeSettings(r, end) {
   }
   return m;
 }
-export const EdgeSettings = messageType('shoal.v1.EdgeSettings', createEdgeSettings, writeEdgeSettings, readEdgeSettings);
+export const EdgeSettings = /* @__PURE__ */ messageType('shoal.v1.EdgeSettings', createEdgeSettings, writeEdgeSettings, readEdgeSettings);
 
 export function createEdgeCertificate(init) {
   return { host: '', chain: '', key: '', ...init };
@@ -2248,7 +2248,7 @@ export function readEdgeCertificate(r, end) {
   }
   return m;
 }
-export const EdgeCertificate = messageType('shoal.v1.EdgeCertificate', createEdgeCertificate, writeEdgeCertificate, readEdgeCertificate);
+export const EdgeCertificate = /* @__PURE__ */ messageType('shoal.v1.EdgeCertificate', createEdgeCertificate, writeEdgeCertificate, readEdgeCertificate);
 
 export function createEdgeReport(init) {
   return { appliedVersion: 0, problem: '', traffic: emptyList, isFailing: false, routeProblems: emptyMap, faults: emptyList, ...init };
@@ -2310,7 +2310,7 @@ export function readEdgeReport(r, end) {
   }
   return m;
 }
-export const EdgeReport = messageType('shoal.v1.EdgeReport', createEdgeReport, writeEdgeReport, readEdgeReport);
+export const EdgeReport = /* @__PURE__ */ messageType('shoal.v1.EdgeReport', createEdgeReport, writeEdgeReport, readEdgeReport);
 
 export function createBackendFault(init) {
   return { taskId: '', port: 0, kind: 0, ...init };
@@ -2344,7 +2344,7 @@ export function readBackendFault(r, end) {
   }
   return m;
 }
-export const BackendFault = messageType('shoal.v1.BackendFault', createBackendFault, writeBackendFault, readBackendFault);
+export const BackendFault = /* @__PURE__ */ messageType('shoal.v1.BackendFault', createBackendFault, writeBackendFault, readBackendFault);
 
 export function createEdgeTraffic(init) {
   return { serviceId: '', route: '', revision: 0, isCanary: false, requests: 0, errors: 0, latencyMs: 0, classified: 0, redirects: 0, clientErrors: 0, abandoned: 0, waiting: 0, ...init };
@@ -2423,7 +2423,7 @@ export function readEdgeTraffic(r, end) {
   }
   return m;
 }
-export const EdgeTraffic = messageType('shoal.v1.EdgeTraffic', createEdgeTraffic, writeEdgeTraffic, readEdgeTraffic);
+export const EdgeTraffic = /* @__PURE__ */ messageType('shoal.v1.EdgeTraffic', createEdgeTraffic, writeEdgeTraffic, readEdgeTraffic);
 
 export function createProtectedService(init) {
   return { serviceId: '', protections: undefined, serial: 0, ...init };
@@ -2457,7 +2457,7 @@ export function readProtectedService(r, end) {
   }
   return m;
 }
-export const ProtectedService = messageType('shoal.v1.ProtectedService', createProtectedService, writeProtectedService, readProtectedService);
+export const ProtectedService = /* @__PURE__ */ messageType('shoal.v1.ProtectedService', createProtectedService, writeProtectedService, readProtectedService);
 
 export function createRouteProtections(init) {
   return { routes: emptyList, isClosed: false, allow: emptyList, denyPaths: emptyList, users: emptyList, auth: '', authHeaders: emptyList, limit: 0, isLimitPerMinute: false, ...init };
@@ -2521,7 +2521,7 @@ export function readRouteProtections(r, end) {
   }
   return m;
 }
-export const RouteProtections = messageType('shoal.v1.RouteProtections', createRouteProtections, writeRouteProtections, readRouteProtections);
+export const RouteProtections = /* @__PURE__ */ messageType('shoal.v1.RouteProtections', createRouteProtections, writeRouteProtections, readRouteProtections);
 
 export function createConfirmedProtections(init) {
   return { serials: emptyMap, ...init };
@@ -2558,7 +2558,7 @@ export function readConfirmedProtections(r, end) {
   }
   return m;
 }
-export const ConfirmedProtections = messageType('shoal.v1.ConfirmedProtections', createConfirmedProtections, writeConfirmedProtections, readConfirmedProtections);
+export const ConfirmedProtections = /* @__PURE__ */ messageType('shoal.v1.ConfirmedProtections', createConfirmedProtections, writeConfirmedProtections, readConfirmedProtections);
 
 export function createResolveImageRequest(init) {
   return { reference: '', ...init };
@@ -2582,7 +2582,7 @@ export function readResolveImageRequest(r, end) {
   }
   return m;
 }
-export const ResolveImageRequest = messageType('shoal.v1.ResolveImageRequest', createResolveImageRequest, writeResolveImageRequest, readResolveImageRequest);
+export const ResolveImageRequest = /* @__PURE__ */ messageType('shoal.v1.ResolveImageRequest', createResolveImageRequest, writeResolveImageRequest, readResolveImageRequest);
 
 export function createLocateImageRequest(init) {
   return { taskId: '', reference: '', platform: '', avoidedNodeIds: emptyList, ...init };
@@ -2621,7 +2621,7 @@ export function readLocateImageRequest(r, end) {
   }
   return m;
 }
-export const LocateImageRequest = messageType('shoal.v1.LocateImageRequest', createLocateImageRequest, writeLocateImageRequest, readLocateImageRequest);
+export const LocateImageRequest = /* @__PURE__ */ messageType('shoal.v1.LocateImageRequest', createLocateImageRequest, writeLocateImageRequest, readLocateImageRequest);
 
 export function createFindAdmittedRequest(init) {
   return { repository: '', digest: '', id: '', ...init };
@@ -2655,7 +2655,7 @@ export function readFindAdmittedRequest(r, end) {
   }
   return m;
 }
-export const FindAdmittedRequest = messageType('shoal.v1.FindAdmittedRequest', createFindAdmittedRequest, writeFindAdmittedRequest, readFindAdmittedRequest);
+export const FindAdmittedRequest = /* @__PURE__ */ messageType('shoal.v1.FindAdmittedRequest', createFindAdmittedRequest, writeFindAdmittedRequest, readFindAdmittedRequest);
 
 export function createAdmittedImages(init) {
   return { images: emptyList, ...init };
@@ -2679,7 +2679,7 @@ export function readAdmittedImages(r, end) {
   }
   return m;
 }
-export const AdmittedImages = messageType('shoal.v1.AdmittedImages', createAdmittedImages, writeAdmittedImages, readAdmittedImages);
+export const AdmittedImages = /* @__PURE__ */ messageType('shoal.v1.AdmittedImages', createAdmittedImages, writeAdmittedImages, readAdmittedImages);
 
 export function createFindUnusedImagesRequest(init) {
   return { images: emptyList, keptDeployments: 0, ...init };
@@ -2708,7 +2708,7 @@ export function readFindUnusedImagesRequest(r, end) {
   }
   return m;
 }
-export const FindUnusedImagesRequest = messageType('shoal.v1.FindUnusedImagesRequest', createFindUnusedImagesRequest, writeFindUnusedImagesRequest, readFindUnusedImagesRequest);
+export const FindUnusedImagesRequest = /* @__PURE__ */ messageType('shoal.v1.FindUnusedImagesRequest', createFindUnusedImagesRequest, writeFindUnusedImagesRequest, readFindUnusedImagesRequest);
 
 export function createImageNames(init) {
   return { id: '', names: emptyList, digests: emptyList, ...init };
@@ -2742,7 +2742,7 @@ export function readImageNames(r, end) {
   }
   return m;
 }
-export const ImageNames = messageType('shoal.v1.ImageNames', createImageNames, writeImageNames, readImageNames);
+export const ImageNames = /* @__PURE__ */ messageType('shoal.v1.ImageNames', createImageNames, writeImageNames, readImageNames);
 
 export function createUnusedImages(init) {
   return { ids: emptyList, keptDeployments: 0, ...init };
@@ -2771,7 +2771,7 @@ export function readUnusedImages(r, end) {
   }
   return m;
 }
-export const UnusedImages = messageType('shoal.v1.UnusedImages', createUnusedImages, writeUnusedImages, readUnusedImages);
+export const UnusedImages = /* @__PURE__ */ messageType('shoal.v1.UnusedImages', createUnusedImages, writeUnusedImages, readUnusedImages);
 
 export function createImageLocation(init) {
   return { image: undefined, nodeId: '', hostname: '', isTrusted: false, managerId: '', managerAddress: '', warnings: emptyList, isAbsent: false, isIncomplete: false, mayBeOld: false, ...init };
@@ -2840,7 +2840,7 @@ export function readImageLocation(r, end) {
   }
   return m;
 }
-export const ImageLocation = messageType('shoal.v1.ImageLocation', createImageLocation, writeImageLocation, readImageLocation);
+export const ImageLocation = /* @__PURE__ */ messageType('shoal.v1.ImageLocation', createImageLocation, writeImageLocation, readImageLocation);
 
 export function createNodeImage(init) {
   return { digest: '', mediaType: '', size: 0, os: '', architecture: '', isImported: false, ageMs: 0, isTakenOver: false, volumes: emptyList, diskBytes: 0, ...init };
@@ -2909,7 +2909,7 @@ export function readNodeImage(r, end) {
   }
   return m;
 }
-export const NodeImage = messageType('shoal.v1.NodeImage', createNodeImage, writeNodeImage, readNodeImage);
+export const NodeImage = /* @__PURE__ */ messageType('shoal.v1.NodeImage', createNodeImage, writeNodeImage, readNodeImage);
 
 export function createFindImageRequest(init) {
   return { reference: '', platform: '', ...init };
@@ -2938,7 +2938,7 @@ export function readFindImageRequest(r, end) {
   }
   return m;
 }
-export const FindImageRequest = messageType('shoal.v1.FindImageRequest', createFindImageRequest, writeFindImageRequest, readFindImageRequest);
+export const FindImageRequest = /* @__PURE__ */ messageType('shoal.v1.FindImageRequest', createFindImageRequest, writeFindImageRequest, readFindImageRequest);
 
 export function createListImageTagsRequest(init) {
   return { names: emptyList, ...init };
@@ -2962,7 +2962,7 @@ export function readListImageTagsRequest(r, end) {
   }
   return m;
 }
-export const ListImageTagsRequest = messageType('shoal.v1.ListImageTagsRequest', createListImageTagsRequest, writeListImageTagsRequest, readListImageTagsRequest);
+export const ListImageTagsRequest = /* @__PURE__ */ messageType('shoal.v1.ListImageTagsRequest', createListImageTagsRequest, writeListImageTagsRequest, readListImageTagsRequest);
 
 export function createNodeTags(init) {
   return { tags: emptyList, damagedNames: emptyList, ...init };
@@ -2991,7 +2991,7 @@ export function readNodeTags(r, end) {
   }
   return m;
 }
-export const NodeTags = messageType('shoal.v1.NodeTags', createNodeTags, writeNodeTags, readNodeTags);
+export const NodeTags = /* @__PURE__ */ messageType('shoal.v1.NodeTags', createNodeTags, writeNodeTags, readNodeTags);
 
 export function createNodeTag(init) {
   return { name: '', image: undefined, isLoaded: false, ...init };
@@ -3025,7 +3025,7 @@ export function readNodeTag(r, end) {
   }
   return m;
 }
-export const NodeTag = messageType('shoal.v1.NodeTag', createNodeTag, writeNodeTag, readNodeTag);
+export const NodeTag = /* @__PURE__ */ messageType('shoal.v1.NodeTag', createNodeTag, writeNodeTag, readNodeTag);
 
 export function createNoteTagsRequest(init) {
   return { base: '', ...init };
@@ -3049,7 +3049,7 @@ export function readNoteTagsRequest(r, end) {
   }
   return m;
 }
-export const NoteTagsRequest = messageType('shoal.v1.NoteTagsRequest', createNoteTagsRequest, writeNoteTagsRequest, readNoteTagsRequest);
+export const NoteTagsRequest = /* @__PURE__ */ messageType('shoal.v1.NoteTagsRequest', createNoteTagsRequest, writeNoteTagsRequest, readNoteTagsRequest);
 
 export function createNoteTagsResponse(init) {
   return { ...init };
@@ -3068,7 +3068,7 @@ export function readNoteTagsResponse(r, end) {
   }
   return m;
 }
-export const NoteTagsResponse = messageType('shoal.v1.NoteTagsResponse', createNoteTagsResponse, writeNoteTagsResponse, readNoteTagsResponse);
+export const NoteTagsResponse = /* @__PURE__ */ messageType('shoal.v1.NoteTagsResponse', createNoteTagsResponse, writeNoteTagsResponse, readNoteTagsResponse);
 
 export function createForgetTagRequest(init) {
   return { name: '', ...init };
@@ -3092,7 +3092,7 @@ export function readForgetTagRequest(r, end) {
   }
   return m;
 }
-export const ForgetTagRequest = messageType('shoal.v1.ForgetTagRequest', createForgetTagRequest, writeForgetTagRequest, readForgetTagRequest);
+export const ForgetTagRequest = /* @__PURE__ */ messageType('shoal.v1.ForgetTagRequest', createForgetTagRequest, writeForgetTagRequest, readForgetTagRequest);
 
 export function createForgetTagResponse(init) {
   return { isForgotten: false, ...init };
@@ -3116,7 +3116,7 @@ export function readForgetTagResponse(r, end) {
   }
   return m;
 }
-export const ForgetTagResponse = messageType('shoal.v1.ForgetTagResponse', createForgetTagResponse, writeForgetTagResponse, readForgetTagResponse);
+export const ForgetTagResponse = /* @__PURE__ */ messageType('shoal.v1.ForgetTagResponse', createForgetTagResponse, writeForgetTagResponse, readForgetTagResponse);
 
 export function createReadImageRequest(init) {
   return { reference: '', digest: '', offset: 0, ...init };
@@ -3150,7 +3150,7 @@ export function readReadImageRequest(r, end) {
   }
   return m;
 }
-export const ReadImageRequest = messageType('shoal.v1.ReadImageRequest', createReadImageRequest, writeReadImageRequest, readReadImageRequest);
+export const ReadImageRequest = /* @__PURE__ */ messageType('shoal.v1.ReadImageRequest', createReadImageRequest, writeReadImageRequest, readReadImageRequest);
 
 export function createFetchImageRequest(init) {
   return { taskId: '', reference: '', nodeId: '', digest: '', offset: 0, ...init };
@@ -3194,7 +3194,7 @@ export function readFetchImageRequest(r, end) {
   }
   return m;
 }
-export const FetchImageRequest = messageType('shoal.v1.FetchImageRequest', createFetchImageRequest, writeFetchImageRequest, readFetchImageRequest);
+export const FetchImageRequest = /* @__PURE__ */ messageType('shoal.v1.FetchImageRequest', createFetchImageRequest, writeFetchImageRequest, readFetchImageRequest);
 
 export function createImageChunk(init) {
   return { data: emptyBytes, ...init };
@@ -3218,7 +3218,7 @@ export function readImageChunk(r, end) {
   }
   return m;
 }
-export const ImageChunk = messageType('shoal.v1.ImageChunk', createImageChunk, writeImageChunk, readImageChunk);
+export const ImageChunk = /* @__PURE__ */ messageType('shoal.v1.ImageChunk', createImageChunk, writeImageChunk, readImageChunk);
 
 export function createPullTaskImagesRequest(init) {
   return { taskId: '', image: '', mountedImages: emptyList, registryAuth: '', bindSources: emptyList, stack: '', isBuilt: false, spareBytes: 0, ...init };
@@ -3277,7 +3277,7 @@ export function readPullTaskImagesRequest(r, end) {
   }
   return m;
 }
-export const PullTaskImagesRequest = messageType('shoal.v1.PullTaskImagesRequest', createPullTaskImagesRequest, writePullTaskImagesRequest, readPullTaskImagesRequest);
+export const PullTaskImagesRequest = /* @__PURE__ */ messageType('shoal.v1.PullTaskImagesRequest', createPullTaskImagesRequest, writePullTaskImagesRequest, readPullTaskImagesRequest);
 
 export function createPullTaskImagesResponse(init) {
   return { ...init };
@@ -3296,7 +3296,7 @@ export function readPullTaskImagesResponse(r, end) {
   }
   return m;
 }
-export const PullTaskImagesResponse = messageType('shoal.v1.PullTaskImagesResponse', createPullTaskImagesResponse, writePullTaskImagesResponse, readPullTaskImagesResponse);
+export const PullTaskImagesResponse = /* @__PURE__ */ messageType('shoal.v1.PullTaskImagesResponse', createPullTaskImagesResponse, writePullTaskImagesResponse, readPullTaskImagesResponse);
 
 export function createTransferRequest(init) {
   return { start: undefined, frame: undefined, ...init };
@@ -3325,7 +3325,7 @@ export function readTransferRequest(r, end) {
   }
   return m;
 }
-export const TransferRequest = messageType('shoal.v1.TransferRequest', createTransferRequest, writeTransferRequest, readTransferRequest);
+export const TransferRequest = /* @__PURE__ */ messageType('shoal.v1.TransferRequest', createTransferRequest, writeTransferRequest, readTransferRequest);
 
 export function createTransferStart(init) {
   return { work: undefined, isLast: false, senderHost: '', ...init };
@@ -3359,7 +3359,7 @@ export function readTransferStart(r, end) {
   }
   return m;
 }
-export const TransferStart = messageType('shoal.v1.TransferStart', createTransferStart, writeTransferStart, readTransferStart);
+export const TransferStart = /* @__PURE__ */ messageType('shoal.v1.TransferStart', createTransferStart, writeTransferStart, readTransferStart);
 
 export function createTransferFrame(init) {
   return { offer: undefined, route: undefined, data: emptyBytes, endsData: false, ...init };
@@ -3398,7 +3398,7 @@ export function readTransferFrame(r, end) {
   }
   return m;
 }
-export const TransferFrame = messageType('shoal.v1.TransferFrame', createTransferFrame, writeTransferFrame, readTransferFrame);
+export const TransferFrame = /* @__PURE__ */ messageType('shoal.v1.TransferFrame', createTransferFrame, writeTransferFrame, readTransferFrame);
 
 export function createTransferOffer(init) {
   return { port: 0, id: '', key: emptyBytes, ...init };
@@ -3432,7 +3432,7 @@ export function readTransferOffer(r, end) {
   }
   return m;
 }
-export const TransferOffer = messageType('shoal.v1.TransferOffer', createTransferOffer, writeTransferOffer, readTransferOffer);
+export const TransferOffer = /* @__PURE__ */ messageType('shoal.v1.TransferOffer', createTransferOffer, writeTransferOffer, readTransferOffer);
 
 export function createTransferRoute(init) {
   return { isDirect: false, ...init };
@@ -3456,7 +3456,7 @@ export function readTransferRoute(r, end) {
   }
   return m;
 }
-export const TransferRoute = messageType('shoal.v1.TransferRoute', createTransferRoute, writeTransferRoute, readTransferRoute);
+export const TransferRoute = /* @__PURE__ */ messageType('shoal.v1.TransferRoute', createTransferRoute, writeTransferRoute, readTransferRoute);
 
 export function createTransferResponse(init) {
   return { frame: undefined, progress: undefined, result: undefined, ...init };
@@ -3490,7 +3490,7 @@ export function readTransferResponse(r, end) {
   }
   return m;
 }
-export const TransferResponse = messageType('shoal.v1.TransferResponse', createTransferResponse, writeTransferResponse, readTransferResponse);
+export const TransferResponse = /* @__PURE__ */ messageType('shoal.v1.TransferResponse', createTransferResponse, writeTransferResponse, readTransferResponse);
 
 export function createTransferResult(init) {
   return { sentBytes: 0, changedBytes: 0, notes: emptyList, ...init };
@@ -3524,7 +3524,7 @@ export function readTransferResult(r, end) {
   }
   return m;
 }
-export const TransferResult = messageType('shoal.v1.TransferResult', createTransferResult, writeTransferResult, readTransferResult);
+export const TransferResult = /* @__PURE__ */ messageType('shoal.v1.TransferResult', createTransferResult, writeTransferResult, readTransferResult);
 
 export function createVolumeNames(init) {
   return { names: emptyList, ...init };
@@ -3548,7 +3548,7 @@ export function readVolumeNames(r, end) {
   }
   return m;
 }
-export const VolumeNames = messageType('shoal.v1.VolumeNames', createVolumeNames, writeVolumeNames, readVolumeNames);
+export const VolumeNames = /* @__PURE__ */ messageType('shoal.v1.VolumeNames', createVolumeNames, writeVolumeNames, readVolumeNames);
 
 export function createVolumeWork(init) {
   return { operationId: '', term: 0, volumes: emptyList, keepsCopies: false, ...init };
@@ -3587,7 +3587,7 @@ export function readVolumeWork(r, end) {
   }
   return m;
 }
-export const VolumeWork = messageType('shoal.v1.VolumeWork', createVolumeWork, writeVolumeWork, readVolumeWork);
+export const VolumeWork = /* @__PURE__ */ messageType('shoal.v1.VolumeWork', createVolumeWork, writeVolumeWork, readVolumeWork);
 
 export function createVolumeRef(init) {
   return { name: '', id: '', generation: 0, ...init };
@@ -3621,7 +3621,7 @@ export function readVolumeRef(r, end) {
   }
   return m;
 }
-export const VolumeRef = messageType('shoal.v1.VolumeRef', createVolumeRef, writeVolumeRef, readVolumeRef);
+export const VolumeRef = /* @__PURE__ */ messageType('shoal.v1.VolumeRef', createVolumeRef, writeVolumeRef, readVolumeRef);
 
 export function createVolumeWorkResponse(init) {
   return { ...init };
@@ -3640,7 +3640,7 @@ export function readVolumeWorkResponse(r, end) {
   }
   return m;
 }
-export const VolumeWorkResponse = messageType('shoal.v1.VolumeWorkResponse', createVolumeWorkResponse, writeVolumeWorkResponse, readVolumeWorkResponse);
+export const VolumeWorkResponse = /* @__PURE__ */ messageType('shoal.v1.VolumeWorkResponse', createVolumeWorkResponse, writeVolumeWorkResponse, readVolumeWorkResponse);
 
 export function createVolumeProgress(init) {
   return { doneBytes: 0, totalBytes: 0, note: '', backupId: '', capturedAtMs: 0, backupOrder: 0, ...init };
@@ -3689,7 +3689,7 @@ export function readVolumeProgress(r, end) {
   }
   return m;
 }
-export const VolumeProgress = messageType('shoal.v1.VolumeProgress', createVolumeProgress, writeVolumeProgress, readVolumeProgress);
+export const VolumeProgress = /* @__PURE__ */ messageType('shoal.v1.VolumeProgress', createVolumeProgress, writeVolumeProgress, readVolumeProgress);
 
 export function createAdoptVolumesRequest(init) {
   return { work: undefined, newIds: emptyList, isExclusive: false, ...init };
@@ -3723,7 +3723,7 @@ export function readAdoptVolumesRequest(r, end) {
   }
   return m;
 }
-export const AdoptVolumesRequest = messageType('shoal.v1.AdoptVolumesRequest', createAdoptVolumesRequest, writeAdoptVolumesRequest, readAdoptVolumesRequest);
+export const AdoptVolumesRequest = /* @__PURE__ */ messageType('shoal.v1.AdoptVolumesRequest', createAdoptVolumesRequest, writeAdoptVolumesRequest, readAdoptVolumesRequest);
 
 export function createAdoptVolumesResponse(init) {
   return { volumes: emptyList, ...init };
@@ -3747,7 +3747,7 @@ export function readAdoptVolumesResponse(r, end) {
   }
   return m;
 }
-export const AdoptVolumesResponse = messageType('shoal.v1.AdoptVolumesResponse', createAdoptVolumesResponse, writeAdoptVolumesResponse, readAdoptVolumesResponse);
+export const AdoptVolumesResponse = /* @__PURE__ */ messageType('shoal.v1.AdoptVolumesResponse', createAdoptVolumesResponse, writeAdoptVolumesResponse, readAdoptVolumesResponse);
 
 export function createAdoptedVolume(init) {
   return { labels: emptyMap, sizeBytes: 0, notes: emptyList, ...init };
@@ -3794,7 +3794,7 @@ export function readAdoptedVolume(r, end) {
   }
   return m;
 }
-export const AdoptedVolume = messageType('shoal.v1.AdoptedVolume', createAdoptedVolume, writeAdoptedVolume, readAdoptedVolume);
+export const AdoptedVolume = /* @__PURE__ */ messageType('shoal.v1.AdoptedVolume', createAdoptedVolume, writeAdoptedVolume, readAdoptedVolume);
 
 export function createPublishVolumesRequest(init) {
   return { work: undefined, ...init };
@@ -3818,7 +3818,7 @@ export function readPublishVolumesRequest(r, end) {
   }
   return m;
 }
-export const PublishVolumesRequest = messageType('shoal.v1.PublishVolumesRequest', createPublishVolumesRequest, writePublishVolumesRequest, readPublishVolumesRequest);
+export const PublishVolumesRequest = /* @__PURE__ */ messageType('shoal.v1.PublishVolumesRequest', createPublishVolumesRequest, writePublishVolumesRequest, readPublishVolumesRequest);
 
 export function createStageVolumesRequest(init) {
   return { work: undefined, volumes: emptyList, mayReplace: false, ...init };
@@ -3852,7 +3852,7 @@ export function readStageVolumesRequest(r, end) {
   }
   return m;
 }
-export const StageVolumesRequest = messageType('shoal.v1.StageVolumesRequest', createStageVolumesRequest, writeStageVolumesRequest, readStageVolumesRequest);
+export const StageVolumesRequest = /* @__PURE__ */ messageType('shoal.v1.StageVolumesRequest', createStageVolumesRequest, writeStageVolumesRequest, readStageVolumesRequest);
 
 export function createSetAsideVolumeRequest(init) {
   return { term: 0, volume: undefined, isMoved: false, ...init };
@@ -3886,7 +3886,7 @@ export function readSetAsideVolumeRequest(r, end) {
   }
   return m;
 }
-export const SetAsideVolumeRequest = messageType('shoal.v1.SetAsideVolumeRequest', createSetAsideVolumeRequest, writeSetAsideVolumeRequest, readSetAsideVolumeRequest);
+export const SetAsideVolumeRequest = /* @__PURE__ */ messageType('shoal.v1.SetAsideVolumeRequest', createSetAsideVolumeRequest, writeSetAsideVolumeRequest, readSetAsideVolumeRequest);
 
 export function createSetAsideVolumeResponse(init) {
   return { asideName: '', ...init };
@@ -3910,7 +3910,7 @@ export function readSetAsideVolumeResponse(r, end) {
   }
   return m;
 }
-export const SetAsideVolumeResponse = messageType('shoal.v1.SetAsideVolumeResponse', createSetAsideVolumeResponse, writeSetAsideVolumeResponse, readSetAsideVolumeResponse);
+export const SetAsideVolumeResponse = /* @__PURE__ */ messageType('shoal.v1.SetAsideVolumeResponse', createSetAsideVolumeResponse, writeSetAsideVolumeResponse, readSetAsideVolumeResponse);
 
 export function createRemoveMovedCopyRequest(init) {
   return { volume: undefined, asideName: '', ...init };
@@ -3939,7 +3939,7 @@ export function readRemoveMovedCopyRequest(r, end) {
   }
   return m;
 }
-export const RemoveMovedCopyRequest = messageType('shoal.v1.RemoveMovedCopyRequest', createRemoveMovedCopyRequest, writeRemoveMovedCopyRequest, readRemoveMovedCopyRequest);
+export const RemoveMovedCopyRequest = /* @__PURE__ */ messageType('shoal.v1.RemoveMovedCopyRequest', createRemoveMovedCopyRequest, writeRemoveMovedCopyRequest, readRemoveMovedCopyRequest);
 
 export function createCaptureVolumesRequest(init) {
   return { work: undefined, step: 0, before: '', taskId: '', ...init };
@@ -3978,7 +3978,7 @@ export function readCaptureVolumesRequest(r, end) {
   }
   return m;
 }
-export const CaptureVolumesRequest = messageType('shoal.v1.CaptureVolumesRequest', createCaptureVolumesRequest, writeCaptureVolumesRequest, readCaptureVolumesRequest);
+export const CaptureVolumesRequest = /* @__PURE__ */ messageType('shoal.v1.CaptureVolumesRequest', createCaptureVolumesRequest, writeCaptureVolumesRequest, readCaptureVolumesRequest);
 
 export function createRepositoryAccess(init) {
   return { target: '', url: '', repositoryId: '', password: emptyBytes, credentials: emptyBytes, lineage: '', keyHint: '', doubtedUntilMs: 0, ...init };
@@ -4037,7 +4037,7 @@ export function readRepositoryAccess(r, end) {
   }
   return m;
 }
-export const RepositoryAccess = messageType('shoal.v1.RepositoryAccess', createRepositoryAccess, writeRepositoryAccess, readRepositoryAccess);
+export const RepositoryAccess = /* @__PURE__ */ messageType('shoal.v1.RepositoryAccess', createRepositoryAccess, writeRepositoryAccess, readRepositoryAccess);
 
 export function createUploadVolumeRequest(init) {
   return { work: undefined, repository: undefined, clusterId: '', capturedAtMs: 0, afterOrder: 0, isManual: false, ...init };
@@ -4086,7 +4086,7 @@ export function readUploadVolumeRequest(r, end) {
   }
   return m;
 }
-export const UploadVolumeRequest = messageType('shoal.v1.UploadVolumeRequest', createUploadVolumeRequest, writeUploadVolumeRequest, readUploadVolumeRequest);
+export const UploadVolumeRequest = /* @__PURE__ */ messageType('shoal.v1.UploadVolumeRequest', createUploadVolumeRequest, writeUploadVolumeRequest, readUploadVolumeRequest);
 
 export function createDownloadVolumeRequest(init) {
   return { work: undefined, repository: undefined, backupId: '', ...init };
@@ -4120,7 +4120,7 @@ export function readDownloadVolumeRequest(r, end) {
   }
   return m;
 }
-export const DownloadVolumeRequest = messageType('shoal.v1.DownloadVolumeRequest', createDownloadVolumeRequest, writeDownloadVolumeRequest, readDownloadVolumeRequest);
+export const DownloadVolumeRequest = /* @__PURE__ */ messageType('shoal.v1.DownloadVolumeRequest', createDownloadVolumeRequest, writeDownloadVolumeRequest, readDownloadVolumeRequest);
 
 export function createWithdrawRequest(init) {
   return { ...init };
@@ -4139,7 +4139,7 @@ export function readWithdrawRequest(r, end) {
   }
   return m;
 }
-export const WithdrawRequest = messageType('shoal.v1.WithdrawRequest', createWithdrawRequest, writeWithdrawRequest, readWithdrawRequest);
+export const WithdrawRequest = /* @__PURE__ */ messageType('shoal.v1.WithdrawRequest', createWithdrawRequest, writeWithdrawRequest, readWithdrawRequest);
 
 export function createWithdrawResponse(init) {
   return { ...init };
@@ -4158,7 +4158,7 @@ export function readWithdrawResponse(r, end) {
   }
   return m;
 }
-export const WithdrawResponse = messageType('shoal.v1.WithdrawResponse', createWithdrawResponse, writeWithdrawResponse, readWithdrawResponse);
+export const WithdrawResponse = /* @__PURE__ */ messageType('shoal.v1.WithdrawResponse', createWithdrawResponse, writeWithdrawResponse, readWithdrawResponse);
 
 export function createWatchTablesRequest(init) {
   return { wireguardKey: '', underlayMtu: 0, lacks: emptyList, known: emptyList, digests: emptyMap, ...init };
@@ -4215,7 +4215,7 @@ export function readWatchTablesRequest(r, end) {
   }
   return m;
 }
-export const WatchTablesRequest = messageType('shoal.v1.WatchTablesRequest', createWatchTablesRequest, writeWatchTablesRequest, readWatchTablesRequest);
+export const WatchTablesRequest = /* @__PURE__ */ messageType('shoal.v1.WatchTablesRequest', createWatchTablesRequest, writeWatchTablesRequest, readWatchTablesRequest);
 
 export function createTablesMessage(init) {
   return { tables: emptyList, changes: emptyList, gone: emptyList, drained: emptyList, patches: emptyList, ...init };
@@ -4259,7 +4259,7 @@ export function readTablesMessage(r, end) {
   }
   return m;
 }
-export const TablesMessage = messageType('shoal.v1.TablesMessage', createTablesMessage, writeTablesMessage, readTablesMessage);
+export const TablesMessage = /* @__PURE__ */ messageType('shoal.v1.TablesMessage', createTablesMessage, writeTablesMessage, readTablesMessage);
 
 export function createTablePatch(init) {
   return { table: undefined, buckets: emptyList, bucketCount: 0, ...init };
@@ -4300,7 +4300,7 @@ export function readTablePatch(r, end) {
   }
   return m;
 }
-export const TablePatch = messageType('shoal.v1.TablePatch', createTablePatch, writeTablePatch, readTablePatch);
+export const TablePatch = /* @__PURE__ */ messageType('shoal.v1.TablePatch', createTablePatch, writeTablePatch, readTablePatch);
 
 export function createNetworkTable(init) {
   return { networkId: '', name: '', version: 0, vni: 0, subnets: emptyList, internal: false, encrypted: false, mtu: 0, gateway: false, nodes: emptyList, endpoints: emptyList, services: emptyList, tunnelPort: 0, lan: false, ...init };
@@ -4389,7 +4389,7 @@ export function readNetworkTable(r, end) {
   }
   return m;
 }
-export const NetworkTable = messageType('shoal.v1.NetworkTable', createNetworkTable, writeNetworkTable, readNetworkTable);
+export const NetworkTable = /* @__PURE__ */ messageType('shoal.v1.NetworkTable', createNetworkTable, writeNetworkTable, readNetworkTable);
 
 export function createTableChange(init) {
   return { networkId: '', fromVersion: 0, toVersion: 0, setNodes: emptyList, removedNodes: emptyList, setEndpoints: emptyList, removedEndpoints: emptyList, setServices: emptyList, removedServices: emptyList, ...init };
@@ -4453,7 +4453,7 @@ export function readTableChange(r, end) {
   }
   return m;
 }
-export const TableChange = messageType('shoal.v1.TableChange', createTableChange, writeTableChange, readTableChange);
+export const TableChange = /* @__PURE__ */ messageType('shoal.v1.TableChange', createTableChange, writeTableChange, readTableChange);
 
 export function createTableNode(init) {
   return { nodeId: '', hostname: '', address: '', number: 0, wireguardKey: '', gatewaySubnet: '', isEdge: false, floating: undefined, isDoubted: false, failsHealth: false, isEncrypted: false, ...init };
@@ -4527,7 +4527,7 @@ export function readTableNode(r, end) {
   }
   return m;
 }
-export const TableNode = messageType('shoal.v1.TableNode', createTableNode, writeTableNode, readTableNode);
+export const TableNode = /* @__PURE__ */ messageType('shoal.v1.TableNode', createTableNode, writeTableNode, readTableNode);
 
 export function createTableFloating(init) {
   return { addresses: emptyList, routerId: 0, source: '', isLeaving: false, handicap: 0, isPreferred: false, standsAside: false, ...init };
@@ -4581,7 +4581,7 @@ export function readTableFloating(r, end) {
   }
   return m;
 }
-export const TableFloating = messageType('shoal.v1.TableFloating', createTableFloating, writeTableFloating, readTableFloating);
+export const TableFloating = /* @__PURE__ */ messageType('shoal.v1.TableFloating', createTableFloating, writeTableFloating, readTableFloating);
 
 export function createTableEndpoint(init) {
   return { taskId: '', serviceId: '', nodeId: '', addresses: emptyList, names: emptyList, state: 0, slot: 0, ports: emptyList, started: false, isCanary: false, routePorts: emptyMap, revision: 0, isEncrypted: false, isGivenUp: false, role: 0, isAvoided: false, ...init };
@@ -4693,7 +4693,7 @@ export function readTableEndpoint(r, end) {
   }
   return m;
 }
-export const TableEndpoint = messageType('shoal.v1.TableEndpoint', createTableEndpoint, writeTableEndpoint, readTableEndpoint);
+export const TableEndpoint = /* @__PURE__ */ messageType('shoal.v1.TableEndpoint', createTableEndpoint, writeTableEndpoint, readTableEndpoint);
 
 export function createTableService(init) {
   return { serviceId: '', name: '', virtualIps: emptyList, aliases: emptyList, affinity: false, ports: emptyList, routes: emptyList, release: undefined, drainMs: 0, routeOptions: undefined, promotedPercent: 0, compose: undefined, hold: undefined, ...init };
@@ -4777,7 +4777,7 @@ export function readTableService(r, end) {
   }
   return m;
 }
-export const TableService = messageType('shoal.v1.TableService', createTableService, writeTableService, readTableService);
+export const TableService = /* @__PURE__ */ messageType('shoal.v1.TableService', createTableService, writeTableService, readTableService);
 
 export function createTableHold(init) {
   return { taskId: '', waitMs: 0, ...init };
@@ -4806,7 +4806,7 @@ export function readTableHold(r, end) {
   }
   return m;
 }
-export const TableHold = messageType('shoal.v1.TableHold', createTableHold, writeTableHold, readTableHold);
+export const TableHold = /* @__PURE__ */ messageType('shoal.v1.TableHold', createTableHold, writeTableHold, readTableHold);
 
 export function createTableComposeNames(init) {
   return { stack: '', containerName: '', links: emptyList, taskNames: emptyList, ...init };
@@ -4845,7 +4845,7 @@ export function readTableComposeNames(r, end) {
   }
   return m;
 }
-export const TableComposeNames = messageType('shoal.v1.TableComposeNames', createTableComposeNames, writeTableComposeNames, readTableComposeNames);
+export const TableComposeNames = /* @__PURE__ */ messageType('shoal.v1.TableComposeNames', createTableComposeNames, writeTableComposeNames, readTableComposeNames);
 
 export function createTableLink(init) {
   return { alias: '', name: '', ...init };
@@ -4874,7 +4874,7 @@ export function readTableLink(r, end) {
   }
   return m;
 }
-export const TableLink = messageType('shoal.v1.TableLink', createTableLink, writeTableLink, readTableLink);
+export const TableLink = /* @__PURE__ */ messageType('shoal.v1.TableLink', createTableLink, writeTableLink, readTableLink);
 
 export function createRouteOptions(init) {
   return { isClosed: false, allow: emptyList, denyPaths: emptyList, users: emptyList, authHost: '', authPath: '', authHeaders: emptyList, limit: 0, isLimitPerMinute: false, headers: emptyMap, compress: false, strip: false, canonical: '', isTls: false, log: false, ...init };
@@ -4981,7 +4981,7 @@ export function readRouteOptions(r, end) {
   }
   return m;
 }
-export const RouteOptions = messageType('shoal.v1.RouteOptions', createRouteOptions, writeRouteOptions, readRouteOptions);
+export const RouteOptions = /* @__PURE__ */ messageType('shoal.v1.RouteOptions', createRouteOptions, writeRouteOptions, readRouteOptions);
 
 export function createPasswordDigest(init) {
   return { name: '', digest: '', ...init };
@@ -5010,7 +5010,7 @@ export function readPasswordDigest(r, end) {
   }
   return m;
 }
-export const PasswordDigest = messageType('shoal.v1.PasswordDigest', createPasswordDigest, writePasswordDigest, readPasswordDigest);
+export const PasswordDigest = /* @__PURE__ */ messageType('shoal.v1.PasswordDigest', createPasswordDigest, writePasswordDigest, readPasswordDigest);
 
 export function createTableRoute(init) {
   return { host: '', path: '', isH2c: false, allowsHttp: false, mayRepeat: false, ...init };
@@ -5054,7 +5054,7 @@ export function readTableRoute(r, end) {
   }
   return m;
 }
-export const TableRoute = messageType('shoal.v1.TableRoute', createTableRoute, writeTableRoute, readTableRoute);
+export const TableRoute = /* @__PURE__ */ messageType('shoal.v1.TableRoute', createTableRoute, writeTableRoute, readTableRoute);
 
 export function createTableRelease(init) {
   return { canaryPercent: 0, previewToken: '', ...init };
@@ -5083,7 +5083,7 @@ export function readTableRelease(r, end) {
   }
   return m;
 }
-export const TableRelease = messageType('shoal.v1.TableRelease', createTableRelease, writeTableRelease, readTableRelease);
+export const TableRelease = /* @__PURE__ */ messageType('shoal.v1.TableRelease', createTableRelease, writeTableRelease, readTableRelease);
 
 export function createTablePort(init) {
   return { protocol: 0, published: 0, target: 0, hostIp: '', ...init };
@@ -5122,7 +5122,7 @@ export function readTablePort(r, end) {
   }
   return m;
 }
-export const TablePort = messageType('shoal.v1.TablePort', createTablePort, writeTablePort, readTablePort);
+export const TablePort = /* @__PURE__ */ messageType('shoal.v1.TablePort', createTablePort, writeTablePort, readTablePort);
 
 export function createReportTablesRequest(init) {
   return { applied: emptyMap, gatewayAddresses: emptyMap, silentNodes: emptyList, verifications: emptyMap, unhealthyTasks: emptyList, versionsOnly: false, busyTasks: emptyList, primaryChecks: emptyMap, answeringNodes: emptyList, edgePorts: undefined, isEdgeUnfit: false, hearsVrrp: false, timedOutTasks: emptyList, ...init };
@@ -5258,7 +5258,7 @@ export function readReportTablesRequest(r, end) {
   }
   return m;
 }
-export const ReportTablesRequest = messageType('shoal.v1.ReportTablesRequest', createReportTablesRequest, writeReportTablesRequest, readReportTablesRequest);
+export const ReportTablesRequest = /* @__PURE__ */ messageType('shoal.v1.ReportTablesRequest', createReportTablesRequest, writeReportTablesRequest, readReportTablesRequest);
 
 export function createEdgePorts(init) {
   return { closed: emptyList, restricted: emptyList, chain: '', ...init };
@@ -5306,7 +5306,7 @@ export function readEdgePorts(r, end) {
   }
   return m;
 }
-export const EdgePorts = messageType('shoal.v1.EdgePorts', createEdgePorts, writeEdgePorts, readEdgePorts);
+export const EdgePorts = /* @__PURE__ */ messageType('shoal.v1.EdgePorts', createEdgePorts, writeEdgePorts, readEdgePorts);
 
 export function createReportTablesResponse(init) {
   return { ...init };
@@ -5325,7 +5325,7 @@ export function readReportTablesResponse(r, end) {
   }
   return m;
 }
-export const ReportTablesResponse = messageType('shoal.v1.ReportTablesResponse', createReportTablesResponse, writeReportTablesResponse, readReportTablesResponse);
+export const ReportTablesResponse = /* @__PURE__ */ messageType('shoal.v1.ReportTablesResponse', createReportTablesResponse, writeReportTablesResponse, readReportTablesResponse);
 
 export function createVerificationsRequest(init) {
   return { networkId: '', ...init };
@@ -5349,7 +5349,7 @@ export function readVerificationsRequest(r, end) {
   }
   return m;
 }
-export const VerificationsRequest = messageType('shoal.v1.VerificationsRequest', createVerificationsRequest, writeVerificationsRequest, readVerificationsRequest);
+export const VerificationsRequest = /* @__PURE__ */ messageType('shoal.v1.VerificationsRequest', createVerificationsRequest, writeVerificationsRequest, readVerificationsRequest);
 
 export function createVerificationsResponse(init) {
   return { nodes: emptyList, ...init };
@@ -5373,7 +5373,7 @@ export function readVerificationsResponse(r, end) {
   }
   return m;
 }
-export const VerificationsResponse = messageType('shoal.v1.VerificationsResponse', createVerificationsResponse, writeVerificationsResponse, readVerificationsResponse);
+export const VerificationsResponse = /* @__PURE__ */ messageType('shoal.v1.VerificationsResponse', createVerificationsResponse, writeVerificationsResponse, readVerificationsResponse);
 
 export function createNodeVerification(init) {
   return { nodeId: '', hostname: '', networkId: '', networkName: '', tableVersion: 0, appliedVersion: 0, differences: '', reportedAt: 0, silentNodes: emptyList, current: false, error: '', ...init };
@@ -5447,7 +5447,7 @@ export function readNodeVerification(r, end) {
   }
   return m;
 }
-export const NodeVerification = messageType('shoal.v1.NodeVerification', createNodeVerification, writeNodeVerification, readNodeVerification);
+export const NodeVerification = /* @__PURE__ */ messageType('shoal.v1.NodeVerification', createNodeVerification, writeNodeVerification, readNodeVerification);
 
 export function createMemberRecord(init) {
   return { raftId: 0, nodeId: '', address: '', learner: false, leaving: false, ...init };
@@ -5491,7 +5491,7 @@ export function readMemberRecord(r, end) {
   }
   return m;
 }
-export const MemberRecord = messageType('shoal.v1.MemberRecord', createMemberRecord, writeMemberRecord, readMemberRecord);
+export const MemberRecord = /* @__PURE__ */ messageType('shoal.v1.MemberRecord', createMemberRecord, writeMemberRecord, readMemberRecord);
 
 export function createMembership(init) {
   return { members: emptyList, removed: emptyList, ...init };
@@ -5527,7 +5527,7 @@ export function readMembership(r, end) {
   }
   return m;
 }
-export const Membership = messageType('shoal.v1.Membership', createMembership, writeMembership, readMembership);
+export const Membership = /* @__PURE__ */ messageType('shoal.v1.Membership', createMembership, writeMembership, readMembership);
 
 export function createMembershipChange(init) {
   return { members: emptyList, ...init };
@@ -5551,7 +5551,7 @@ export function readMembershipChange(r, end) {
   }
   return m;
 }
-export const MembershipChange = messageType('shoal.v1.MembershipChange', createMembershipChange, writeMembershipChange, readMembershipChange);
+export const MembershipChange = /* @__PURE__ */ messageType('shoal.v1.MembershipChange', createMembershipChange, writeMembershipChange, readMembershipChange);
 
 export function createWalIdentity(init) {
   return { clusterId: '', raftId: 0, nodeId: '', known: undefined, ...init };
@@ -5590,7 +5590,7 @@ export function readWalIdentity(r, end) {
   }
   return m;
 }
-export const WalIdentity = messageType('shoal.v1.WalIdentity', createWalIdentity, writeWalIdentity, readWalIdentity);
+export const WalIdentity = /* @__PURE__ */ messageType('shoal.v1.WalIdentity', createWalIdentity, writeWalIdentity, readWalIdentity);
 
 export function createWalSnapshotMark(init) {
   return { index: 0, term: 0, ...init };
@@ -5619,7 +5619,7 @@ export function readWalSnapshotMark(r, end) {
   }
   return m;
 }
-export const WalSnapshotMark = messageType('shoal.v1.WalSnapshotMark', createWalSnapshotMark, writeWalSnapshotMark, readWalSnapshotMark);
+export const WalSnapshotMark = /* @__PURE__ */ messageType('shoal.v1.WalSnapshotMark', createWalSnapshotMark, writeWalSnapshotMark, readWalSnapshotMark);
 
 export function createWalBatch(init) {
   return { identity: undefined, hardState: undefined, snapshot: undefined, entries: emptyList, ...init };
@@ -5658,7 +5658,7 @@ export function readWalBatch(r, end) {
   }
   return m;
 }
-export const WalBatch = messageType('shoal.v1.WalBatch', createWalBatch, writeWalBatch, readWalBatch);
+export const WalBatch = /* @__PURE__ */ messageType('shoal.v1.WalBatch', createWalBatch, writeWalBatch, readWalBatch);
 
 export function createSnapshotMeta(init) {
   return { clusterId: '', index: 0, term: 0, confState: undefined, membership: undefined, ...init };
@@ -5702,7 +5702,7 @@ export function readSnapshotMeta(r, end) {
   }
   return m;
 }
-export const SnapshotMeta = messageType('shoal.v1.SnapshotMeta', createSnapshotMeta, writeSnapshotMeta, readSnapshotMeta);
+export const SnapshotMeta = /* @__PURE__ */ messageType('shoal.v1.SnapshotMeta', createSnapshotMeta, writeSnapshotMeta, readSnapshotMeta);
 
 export function createSnapshotFooter(init) {
   return { chunkCount: 0, byteCount: 0, sha256: emptyBytes, ...init };
@@ -5736,7 +5736,7 @@ export function readSnapshotFooter(r, end) {
   }
   return m;
 }
-export const SnapshotFooter = messageType('shoal.v1.SnapshotFooter', createSnapshotFooter, writeSnapshotFooter, readSnapshotFooter);
+export const SnapshotFooter = /* @__PURE__ */ messageType('shoal.v1.SnapshotFooter', createSnapshotFooter, writeSnapshotFooter, readSnapshotFooter);
 
 export function createPeerBatch(init) {
   return { clusterId: '', from: 0, to: 0, address: '', messages: emptyList, bootId: '', ...init };
@@ -5785,7 +5785,7 @@ export function readPeerBatch(r, end) {
   }
   return m;
 }
-export const PeerBatch = messageType('shoal.v1.PeerBatch', createPeerBatch, writePeerBatch, readPeerBatch);
+export const PeerBatch = /* @__PURE__ */ messageType('shoal.v1.PeerBatch', createPeerBatch, writePeerBatch, readPeerBatch);
 
 export function createSnapshotHeader(init) {
   return { clusterId: '', from: 0, to: 0, message: undefined, chunkCount: 0, byteCount: 0, sha256: emptyBytes, firstChunk: 0, ...init };
@@ -5844,7 +5844,7 @@ export function readSnapshotHeader(r, end) {
   }
   return m;
 }
-export const SnapshotHeader = messageType('shoal.v1.SnapshotHeader', createSnapshotHeader, writeSnapshotHeader, readSnapshotHeader);
+export const SnapshotHeader = /* @__PURE__ */ messageType('shoal.v1.SnapshotHeader', createSnapshotHeader, writeSnapshotHeader, readSnapshotHeader);
 
 export function createSnapshotPart(init) {
   return { header: undefined, number: 0, data: emptyBytes, ...init };
@@ -5878,7 +5878,7 @@ export function readSnapshotPart(r, end) {
   }
   return m;
 }
-export const SnapshotPart = messageType('shoal.v1.SnapshotPart', createSnapshotPart, writeSnapshotPart, readSnapshotPart);
+export const SnapshotPart = /* @__PURE__ */ messageType('shoal.v1.SnapshotPart', createSnapshotPart, writeSnapshotPart, readSnapshotPart);
 
 export function createSnapshotProgressResponse(init) {
   return { nextChunk: 0, ...init };
@@ -5902,7 +5902,7 @@ export function readSnapshotProgressResponse(r, end) {
   }
   return m;
 }
-export const SnapshotProgressResponse = messageType('shoal.v1.SnapshotProgressResponse', createSnapshotProgressResponse, writeSnapshotProgressResponse, readSnapshotProgressResponse);
+export const SnapshotProgressResponse = /* @__PURE__ */ messageType('shoal.v1.SnapshotProgressResponse', createSnapshotProgressResponse, writeSnapshotProgressResponse, readSnapshotProgressResponse);
 
 export function createInstallSnapshotResponse(init) {
   return { ...init };
@@ -5921,7 +5921,7 @@ export function readInstallSnapshotResponse(r, end) {
   }
   return m;
 }
-export const InstallSnapshotResponse = messageType('shoal.v1.InstallSnapshotResponse', createInstallSnapshotResponse, writeInstallSnapshotResponse, readInstallSnapshotResponse);
+export const InstallSnapshotResponse = /* @__PURE__ */ messageType('shoal.v1.InstallSnapshotResponse', createInstallSnapshotResponse, writeInstallSnapshotResponse, readInstallSnapshotResponse);
 
 export function createMembersRequest(init) {
   return { clusterId: '', from: 0, to: 0, ...init };
@@ -5955,7 +5955,7 @@ export function readMembersRequest(r, end) {
   }
   return m;
 }
-export const MembersRequest = messageType('shoal.v1.MembersRequest', createMembersRequest, writeMembersRequest, readMembersRequest);
+export const MembersRequest = /* @__PURE__ */ messageType('shoal.v1.MembersRequest', createMembersRequest, writeMembersRequest, readMembersRequest);
 
 export function createReadEngineLogsRequest(init) {
   return { nodeId: '', read: undefined, ...init };
@@ -5984,7 +5984,7 @@ export function readReadEngineLogsRequest(r, end) {
   }
   return m;
 }
-export const ReadEngineLogsRequest = messageType('shoal.v1.ReadEngineLogsRequest', createReadEngineLogsRequest, writeReadEngineLogsRequest, readReadEngineLogsRequest);
+export const ReadEngineLogsRequest = /* @__PURE__ */ messageType('shoal.v1.ReadEngineLogsRequest', createReadEngineLogsRequest, writeReadEngineLogsRequest, readReadEngineLogsRequest);
 
 export function createListenRequest(init) {
   return { ...init };
@@ -6003,7 +6003,7 @@ export function readListenRequest(r, end) {
   }
   return m;
 }
-export const ListenRequest = messageType('shoal.v1.ListenRequest', createListenRequest, writeListenRequest, readListenRequest);
+export const ListenRequest = /* @__PURE__ */ messageType('shoal.v1.ListenRequest', createListenRequest, writeListenRequest, readListenRequest);
 
 export function createCallNotice(init) {
   return { callId: '', managerId: '', managerAddress: '', useSession: false, ...init };
@@ -6042,7 +6042,7 @@ export function readCallNotice(r, end) {
   }
   return m;
 }
-export const CallNotice = messageType('shoal.v1.CallNotice', createCallNotice, writeCallNotice, readCallNotice);
+export const CallNotice = /* @__PURE__ */ messageType('shoal.v1.CallNotice', createCallNotice, writeCallNotice, readCallNotice);
 
 export function createNotifyRequest(init) {
   return { nodeId: '', callId: '', managerAddress: '', useSession: false, ...init };
@@ -6081,7 +6081,7 @@ export function readNotifyRequest(r, end) {
   }
   return m;
 }
-export const NotifyRequest = messageType('shoal.v1.NotifyRequest', createNotifyRequest, writeNotifyRequest, readNotifyRequest);
+export const NotifyRequest = /* @__PURE__ */ messageType('shoal.v1.NotifyRequest', createNotifyRequest, writeNotifyRequest, readNotifyRequest);
 
 export function createNotifyResponse(init) {
   return { ...init };
@@ -6100,7 +6100,7 @@ export function readNotifyResponse(r, end) {
   }
   return m;
 }
-export const NotifyResponse = messageType('shoal.v1.NotifyResponse', createNotifyResponse, writeNotifyResponse, readNotifyResponse);
+export const NotifyResponse = /* @__PURE__ */ messageType('shoal.v1.NotifyResponse', createNotifyResponse, writeNotifyResponse, readNotifyResponse);
 
 export function createCallFrame(init) {
   return { callId: '', method: '', message: undefined, taken: 0, end: false, status: undefined, ping: false, ...init };
@@ -6154,7 +6154,7 @@ export function readCallFrame(r, end) {
   }
   return m;
 }
-export const CallFrame = messageType('shoal.v1.CallFrame', createCallFrame, writeCallFrame, readCallFrame);
+export const CallFrame = /* @__PURE__ */ messageType('shoal.v1.CallFrame', createCallFrame, writeCallFrame, readCallFrame);
 
 export function createCallStatus(init) {
   return { code: 0, message: '', details: emptyMap, ...init };
@@ -6201,7 +6201,7 @@ export function readCallStatus(r, end) {
   }
   return m;
 }
-export const CallStatus = messageType('shoal.v1.CallStatus', createCallStatus, writeCallStatus, readCallStatus);
+export const CallStatus = /* @__PURE__ */ messageType('shoal.v1.CallStatus', createCallStatus, writeCallStatus, readCallStatus);
 
 export const AgentService = {
   name: 'shoal.v1.Agent',

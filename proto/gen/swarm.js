@@ -4,20 +4,20 @@ import { emptyBytes, emptyList, emptyMap, messageType, readBytes, readEnd, readI
 import { Any, createAny, readAny, writeAny, BoolValue, createBoolValue, readBoolValue, writeBoolValue, Duration, createDuration, readDuration, writeDuration, Int64Value, createInt64Value, readInt64Value, writeInt64Value, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from './google.js';
 import { Message, createMessage, readMessage, writeMessage } from './raft.js';
 
-export const ProblemSeverity = globalThis.Object.freeze({
+export const ProblemSeverity = /* @__PURE__ */ globalThis.Object.freeze({
   ADVICE: 0,
   WARNING: 1,
   CRITICAL: 2,
 });
 
-export const LossEffectOutcome = globalThis.Object.freeze({
+export const LossEffectOutcome = /* @__PURE__ */ globalThis.Object.freeze({
   CONTINUES: 0,
   PAUSES: 1,
   STOPS: 2,
   UNKNOWN: 3,
 });
 
-export const BackupOmissionKind = globalThis.Object.freeze({
+export const BackupOmissionKind = /* @__PURE__ */ globalThis.Object.freeze({
   VOLUME: 0,
   IMAGE: 1,
   UNPINNED_IMAGE: 2,
@@ -27,13 +27,13 @@ export const BackupOmissionKind = globalThis.Object.freeze({
   PRIVATE_IMAGE: 6,
 });
 
-export const TargetDamageKind = globalThis.Object.freeze({
+export const TargetDamageKind = /* @__PURE__ */ globalThis.Object.freeze({
   LOST: 0,
   MISSING: 1,
   CORRUPT: 2,
 });
 
-export const VolumeBackupStatusState = globalThis.Object.freeze({
+export const VolumeBackupStatusState = /* @__PURE__ */ globalThis.Object.freeze({
   NOT_JUDGED: 0,
   MISSING: 1,
   FAULTY: 2,
@@ -43,13 +43,13 @@ export const VolumeBackupStatusState = globalThis.Object.freeze({
   UNUSED: 6,
 });
 
-export const VolumeOperationKind = globalThis.Object.freeze({
+export const VolumeOperationKind = /* @__PURE__ */ globalThis.Object.freeze({
   MOVE: 0,
   RESTORE: 1,
   BACKUP: 2,
 });
 
-export const VolumeOperationPhase = globalThis.Object.freeze({
+export const VolumeOperationPhase = /* @__PURE__ */ globalThis.Object.freeze({
   COPYING: 0,
   STOPPING: 1,
   COMMITTED: 2,
@@ -59,26 +59,26 @@ export const VolumeOperationPhase = globalThis.Object.freeze({
   FAILED: 6,
 });
 
-export const LogStream = globalThis.Object.freeze({
+export const LogStream = /* @__PURE__ */ globalThis.Object.freeze({
   LOG_STREAM_UNKNOWN: 0,
   LOG_STREAM_STDOUT: 1,
   LOG_STREAM_STDERR: 2,
 });
 
-export const ResourceType = globalThis.Object.freeze({
+export const ResourceType = /* @__PURE__ */ globalThis.Object.freeze({
   TASK: 0,
   SECRET: 1,
   CONFIG: 2,
   VOLUME: 3,
 });
 
-export const RaftMemberStatusReachability = globalThis.Object.freeze({
+export const RaftMemberStatusReachability = /* @__PURE__ */ globalThis.Object.freeze({
   UNKNOWN: 0,
   UNREACHABLE: 1,
   REACHABLE: 2,
 });
 
-export const TaskState = globalThis.Object.freeze({
+export const TaskState = /* @__PURE__ */ globalThis.Object.freeze({
   NEW: 0,
   PENDING: 64,
   ASSIGNED: 192,
@@ -95,24 +95,24 @@ export const TaskState = globalThis.Object.freeze({
   ORPHANED: 832,
 });
 
-export const IPAMConfigAddressFamily = globalThis.Object.freeze({
+export const IPAMConfigAddressFamily = /* @__PURE__ */ globalThis.Object.freeze({
   UNKNOWN: 0,
   IPV4: 4,
   IPV6: 6,
 });
 
-export const PortConfigProtocol = globalThis.Object.freeze({
+export const PortConfigProtocol = /* @__PURE__ */ globalThis.Object.freeze({
   TCP: 0,
   UDP: 1,
   SCTP: 2,
 });
 
-export const PortConfigPublishMode = globalThis.Object.freeze({
+export const PortConfigPublishMode = /* @__PURE__ */ globalThis.Object.freeze({
   INGRESS: 0,
   HOST: 1,
 });
 
-export const IssuanceStatusState = globalThis.Object.freeze({
+export const IssuanceStatusState = /* @__PURE__ */ globalThis.Object.freeze({
   UNKNOWN: 0,
   RENEW: 1,
   PENDING: 2,
@@ -121,38 +121,38 @@ export const IssuanceStatusState = globalThis.Object.freeze({
   ROTATE: 5,
 });
 
-export const ExternalCACAProtocol = globalThis.Object.freeze({
+export const ExternalCACAProtocol = /* @__PURE__ */ globalThis.Object.freeze({
   CFSSL: 0,
 });
 
-export const NodeRole = globalThis.Object.freeze({
+export const NodeRole = /* @__PURE__ */ globalThis.Object.freeze({
   WORKER: 0,
   MANAGER: 1,
 });
 
-export const EncryptionKeyAlgorithm = globalThis.Object.freeze({
+export const EncryptionKeyAlgorithm = /* @__PURE__ */ globalThis.Object.freeze({
   AES_128_GCM: 0,
 });
 
-export const MaybeEncryptedRecordAlgorithm = globalThis.Object.freeze({
+export const MaybeEncryptedRecordAlgorithm = /* @__PURE__ */ globalThis.Object.freeze({
   NONE: 0,
   SECRETBOX_SALSA20_POLY1305: 1,
   FERNET_AES_128_CBC: 2,
 });
 
-export const VolumeAccessModeScope = globalThis.Object.freeze({
+export const VolumeAccessModeScope = /* @__PURE__ */ globalThis.Object.freeze({
   SINGLE_NODE: 0,
   MULTI_NODE: 1,
 });
 
-export const VolumeAccessModeSharing = globalThis.Object.freeze({
+export const VolumeAccessModeSharing = /* @__PURE__ */ globalThis.Object.freeze({
   NONE: 0,
   READ_ONLY: 1,
   ONE_WRITER: 2,
   ALL: 3,
 });
 
-export const VolumeCapabilityAccessModeMode = globalThis.Object.freeze({
+export const VolumeCapabilityAccessModeMode = /* @__PURE__ */ globalThis.Object.freeze({
   UNKNOWN: 0,
   SINGLE_NODE_WRITER: 1,
   SINGLE_NODE_READER_ONLY: 2,
@@ -161,42 +161,42 @@ export const VolumeCapabilityAccessModeMode = globalThis.Object.freeze({
   MULTI_NODE_MULTI_WRITER: 5,
 });
 
-export const WatchActionKind = globalThis.Object.freeze({
+export const WatchActionKind = /* @__PURE__ */ globalThis.Object.freeze({
   WATCH_ACTION_UNKNOWN: 0,
   WATCH_ACTION_CREATE: 1,
   WATCH_ACTION_UPDATE: 2,
   WATCH_ACTION_REMOVE: 4,
 });
 
-export const NodeSpecMembership = globalThis.Object.freeze({
+export const NodeSpecMembership = /* @__PURE__ */ globalThis.Object.freeze({
   PENDING: 0,
   ACCEPTED: 1,
 });
 
-export const NodeSpecAvailability = globalThis.Object.freeze({
+export const NodeSpecAvailability = /* @__PURE__ */ globalThis.Object.freeze({
   ACTIVE: 0,
   PAUSE: 1,
   DRAIN: 2,
 });
 
-export const ContainerSpecIsolation = globalThis.Object.freeze({
+export const ContainerSpecIsolation = /* @__PURE__ */ globalThis.Object.freeze({
   ISOLATION_DEFAULT: 0,
   ISOLATION_PROCESS: 1,
   ISOLATION_HYPERV: 2,
 });
 
-export const EndpointSpecResolutionMode = globalThis.Object.freeze({
+export const EndpointSpecResolutionMode = /* @__PURE__ */ globalThis.Object.freeze({
   VIP: 0,
   DNSRR: 1,
 });
 
-export const VolumeSpecVolumeAvailability = globalThis.Object.freeze({
+export const VolumeSpecVolumeAvailability = /* @__PURE__ */ globalThis.Object.freeze({
   ACTIVE: 0,
   PAUSE: 1,
   DRAIN: 2,
 });
 
-export const MountType = globalThis.Object.freeze({
+export const MountType = /* @__PURE__ */ globalThis.Object.freeze({
   BIND: 0,
   VOLUME: 1,
   TMPFS: 2,
@@ -205,14 +205,14 @@ export const MountType = globalThis.Object.freeze({
   IMAGE: 1000,
 });
 
-export const MountConsistency = globalThis.Object.freeze({
+export const MountConsistency = /* @__PURE__ */ globalThis.Object.freeze({
   DEFAULT: 0,
   CONSISTENT: 1,
   CACHED: 2,
   DELEGATED: 3,
 });
 
-export const MountBindOptionsPropagation = globalThis.Object.freeze({
+export const MountBindOptionsPropagation = /* @__PURE__ */ globalThis.Object.freeze({
   RPRIVATE: 0,
   PRIVATE: 1,
   RSHARED: 2,
@@ -221,51 +221,51 @@ export const MountBindOptionsPropagation = globalThis.Object.freeze({
   SLAVE: 5,
 });
 
-export const RestartPolicyRestartCondition = globalThis.Object.freeze({
+export const RestartPolicyRestartCondition = /* @__PURE__ */ globalThis.Object.freeze({
   NONE: 0,
   ON_FAILURE: 1,
   ANY: 2,
 });
 
-export const UpdateConfigFailureAction = globalThis.Object.freeze({
+export const UpdateConfigFailureAction = /* @__PURE__ */ globalThis.Object.freeze({
   PAUSE: 0,
   CONTINUE: 1,
   ROLLBACK: 2,
 });
 
-export const UpdateConfigUpdateOrder = globalThis.Object.freeze({
+export const UpdateConfigUpdateOrder = /* @__PURE__ */ globalThis.Object.freeze({
   STOP_FIRST: 0,
   START_FIRST: 1,
 });
 
-export const PrivilegesSeccompOptsSeccompMode = globalThis.Object.freeze({
+export const PrivilegesSeccompOptsSeccompMode = /* @__PURE__ */ globalThis.Object.freeze({
   DEFAULT: 0,
   UNCONFINED: 1,
   CUSTOM: 2,
 });
 
-export const PrivilegesAppArmorOptsAppArmorMode = globalThis.Object.freeze({
+export const PrivilegesAppArmorOptsAppArmorMode = /* @__PURE__ */ globalThis.Object.freeze({
   DEFAULT: 0,
   DISABLED: 1,
 });
 
-export const OneOffVolumes = globalThis.Object.freeze({
+export const OneOffVolumes = /* @__PURE__ */ globalThis.Object.freeze({
   READ_ONLY: 0,
   WRITABLE: 1,
   NONE: 2,
 });
 
-export const UpdateServiceRequestRollback = globalThis.Object.freeze({
+export const UpdateServiceRequestRollback = /* @__PURE__ */ globalThis.Object.freeze({
   NONE: 0,
   PREVIOUS: 1,
 });
 
-export const UpdateServiceRequestRegistryAuthFrom = globalThis.Object.freeze({
+export const UpdateServiceRequestRegistryAuthFrom = /* @__PURE__ */ globalThis.Object.freeze({
   SPEC: 0,
   PREVIOUS_SPEC: 1,
 });
 
-export const DeploymentState = globalThis.Object.freeze({
+export const DeploymentState = /* @__PURE__ */ globalThis.Object.freeze({
   RUNNING: 0,
   SUCCEEDED: 1,
   FAILED: 2,
@@ -273,7 +273,7 @@ export const DeploymentState = globalThis.Object.freeze({
   INTERRUPTED: 4,
 });
 
-export const DeploymentPhase = globalThis.Object.freeze({
+export const DeploymentPhase = /* @__PURE__ */ globalThis.Object.freeze({
   ROLLOUT: 0,
   WAITING: 1,
   FETCHING: 2,
@@ -282,7 +282,7 @@ export const DeploymentPhase = globalThis.Object.freeze({
   AWAITING_IMAGE: 5,
 });
 
-export const DeploymentEnding = globalThis.Object.freeze({
+export const DeploymentEnding = /* @__PURE__ */ globalThis.Object.freeze({
   PLAIN: 0,
   REFUSED: 1,
   CANCELLED: 2,
@@ -290,7 +290,7 @@ export const DeploymentEnding = globalThis.Object.freeze({
   OVERRULED: 4,
 });
 
-export const ServiceRevisionCause = globalThis.Object.freeze({
+export const ServiceRevisionCause = /* @__PURE__ */ globalThis.Object.freeze({
   UPDATE: 0,
   CREATE: 1,
   SCALE: 2,
@@ -298,7 +298,7 @@ export const ServiceRevisionCause = globalThis.Object.freeze({
   AUTO_ROLLBACK: 4,
 });
 
-export const ServiceRevisionOutcome = globalThis.Object.freeze({
+export const ServiceRevisionOutcome = /* @__PURE__ */ globalThis.Object.freeze({
   UNJUDGED: 0,
   WORKED: 1,
   FAILED: 2,
@@ -307,19 +307,19 @@ export const ServiceRevisionOutcome = globalThis.Object.freeze({
   OPEN: 5,
 });
 
-export const AssignmentChangeAssignmentAction = globalThis.Object.freeze({
+export const AssignmentChangeAssignmentAction = /* @__PURE__ */ globalThis.Object.freeze({
   UPDATE: 0,
   REMOVE: 1,
 });
 
-export const NodeStatusState = globalThis.Object.freeze({
+export const NodeStatusState = /* @__PURE__ */ globalThis.Object.freeze({
   UNKNOWN: 0,
   DOWN: 1,
   READY: 2,
   DISCONNECTED: 3,
 });
 
-export const UpdateStatusUpdateState = globalThis.Object.freeze({
+export const UpdateStatusUpdateState = /* @__PURE__ */ globalThis.Object.freeze({
   UNKNOWN: 0,
   UPDATING: 1,
   PAUSED: 2,
@@ -329,47 +329,47 @@ export const UpdateStatusUpdateState = globalThis.Object.freeze({
   ROLLBACK_COMPLETED: 6,
 });
 
-export const VolumePublishStatusState = globalThis.Object.freeze({
+export const VolumePublishStatusState = /* @__PURE__ */ globalThis.Object.freeze({
   PENDING_PUBLISH: 0,
   PUBLISHED: 1,
   PENDING_NODE_UNPUBLISH: 2,
   PENDING_UNPUBLISH: 3,
 });
 
-export const ReleaseStatusState = globalThis.Object.freeze({
+export const ReleaseStatusState = /* @__PURE__ */ globalThis.Object.freeze({
   HOLDING: 0,
   PROMOTED: 1,
   COMPLETED: 2,
   ABORTED: 3,
 });
 
-export const ReleaseVerdictResult = globalThis.Object.freeze({
+export const ReleaseVerdictResult = /* @__PURE__ */ globalThis.Object.freeze({
   UNDECIDED: 0,
   PASSING: 1,
   FAILED: 2,
 });
 
-export const RebalanceStatusState = globalThis.Object.freeze({
+export const RebalanceStatusState = /* @__PURE__ */ globalThis.Object.freeze({
   RUNNING: 0,
   COMPLETED: 1,
   FAILED: 2,
   CANCELLED: 3,
 });
 
-export const VolumePlaceState = globalThis.Object.freeze({
+export const VolumePlaceState = /* @__PURE__ */ globalThis.Object.freeze({
   USED: 0,
   ASSIGNED: 1,
   UNUSED: 2,
   REMOVED: 3,
 });
 
-export const HostCertificateIssuer = globalThis.Object.freeze({
+export const HostCertificateIssuer = /* @__PURE__ */ globalThis.Object.freeze({
   SWARM: 0,
   ACME: 1,
   SECRET: 2,
 });
 
-export const GitStatusState = globalThis.Object.freeze({
+export const GitStatusState = /* @__PURE__ */ globalThis.Object.freeze({
   WAITING: 0,
   DEPLOYING: 1,
   DEPLOYED: 2,
@@ -379,7 +379,7 @@ export const GitStatusState = globalThis.Object.freeze({
   OVERRIDDEN: 6,
 });
 
-export const EndedLogins = globalThis.Object.freeze({
+export const EndedLogins = /* @__PURE__ */ globalThis.Object.freeze({
   NOT_REPORTED: 0,
   ONLY_EXCLUDED: 1,
   WITHOUT_ADDRESS: 2,
@@ -387,13 +387,13 @@ export const EndedLogins = globalThis.Object.freeze({
   ALL_FOR_LIMIT: 5,
 });
 
-export const RebuildPhase = globalThis.Object.freeze({
+export const RebuildPhase = /* @__PURE__ */ globalThis.Object.freeze({
   RESTORING: 0,
   STARTING: 1,
   FINISHED: 2,
 });
 
-export const RebuildVolumeOutcome = globalThis.Object.freeze({
+export const RebuildVolumeOutcome = /* @__PURE__ */ globalThis.Object.freeze({
   DUE: 0,
   RESTORED: 1,
   KEPT: 2,
@@ -403,7 +403,7 @@ export const RebuildVolumeOutcome = globalThis.Object.freeze({
   CARRIED: 6,
 });
 
-export const AdvanceRebuildRequestStep = globalThis.Object.freeze({
+export const AdvanceRebuildRequestStep = /* @__PURE__ */ globalThis.Object.freeze({
   PLAN: 0,
   REPLACE: 1,
   IMAGE: 2,
@@ -414,23 +414,23 @@ export const AdvanceRebuildRequestStep = globalThis.Object.freeze({
   LOAD: 7,
 });
 
-export const StoreActionKind = globalThis.Object.freeze({
+export const StoreActionKind = /* @__PURE__ */ globalThis.Object.freeze({
   UNKNOWN: 0,
   STORE_ACTION_CREATE: 1,
   STORE_ACTION_UPDATE: 2,
   STORE_ACTION_REMOVE: 3,
 });
 
-export const SnapshotVersion = globalThis.Object.freeze({
+export const SnapshotVersion = /* @__PURE__ */ globalThis.Object.freeze({
   V0: 0,
 });
 
-export const AssignmentsMessageType = globalThis.Object.freeze({
+export const AssignmentsMessageType = /* @__PURE__ */ globalThis.Object.freeze({
   COMPLETE: 0,
   INCREMENTAL: 1,
 });
 
-export const HealthCheckResponseServingStatus = globalThis.Object.freeze({
+export const HealthCheckResponseServingStatus = /* @__PURE__ */ globalThis.Object.freeze({
   UNKNOWN: 0,
   SERVING: 1,
   NOT_SERVING: 2,
@@ -478,7 +478,7 @@ export function readAdmittedImage(r, end) {
   }
   return m;
 }
-export const AdmittedImage = messageType('docker.swarmkit.v1.AdmittedImage', createAdmittedImage, writeAdmittedImage, readAdmittedImage);
+export const AdmittedImage = /* @__PURE__ */ messageType('docker.swarmkit.v1.AdmittedImage', createAdmittedImage, writeAdmittedImage, readAdmittedImage);
 
 export function createCheckSignaturesRequest(init) {
   return { serviceId: '', ...init };
@@ -502,7 +502,7 @@ export function readCheckSignaturesRequest(r, end) {
   }
   return m;
 }
-export const CheckSignaturesRequest = messageType('docker.swarmkit.v1.CheckSignaturesRequest', createCheckSignaturesRequest, writeCheckSignaturesRequest, readCheckSignaturesRequest);
+export const CheckSignaturesRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CheckSignaturesRequest', createCheckSignaturesRequest, writeCheckSignaturesRequest, readCheckSignaturesRequest);
 
 export function createCheckSignaturesResponse(init) {
   return { warnings: emptyList, ...init };
@@ -526,7 +526,7 @@ export function readCheckSignaturesResponse(r, end) {
   }
   return m;
 }
-export const CheckSignaturesResponse = messageType('docker.swarmkit.v1.CheckSignaturesResponse', createCheckSignaturesResponse, writeCheckSignaturesResponse, readCheckSignaturesResponse);
+export const CheckSignaturesResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.CheckSignaturesResponse', createCheckSignaturesResponse, writeCheckSignaturesResponse, readCheckSignaturesResponse);
 
 export function createAlertMessage(init) {
   return { id: '', createdAt: undefined, begun: emptyList, ended: emptyList, lasting: emptyList, open: 0, isTest: false, ...init };
@@ -580,7 +580,7 @@ export function readAlertMessage(r, end) {
   }
   return m;
 }
-export const AlertMessage = messageType('docker.swarmkit.v1.AlertMessage', createAlertMessage, writeAlertMessage, readAlertMessage);
+export const AlertMessage = /* @__PURE__ */ messageType('docker.swarmkit.v1.AlertMessage', createAlertMessage, writeAlertMessage, readAlertMessage);
 
 export function createAlertLedger(init) {
   return { announced: emptyList, pending: undefined, remindedAt: undefined, deliveredAt: undefined, critical: emptyList, ...init };
@@ -624,7 +624,7 @@ export function readAlertLedger(r, end) {
   }
   return m;
 }
-export const AlertLedger = messageType('docker.swarmkit.v1.AlertLedger', createAlertLedger, writeAlertLedger, readAlertLedger);
+export const AlertLedger = /* @__PURE__ */ messageType('docker.swarmkit.v1.AlertLedger', createAlertLedger, writeAlertLedger, readAlertLedger);
 
 export function createAlertFailure(init) {
   return { since: undefined, reason: '', ...init };
@@ -653,7 +653,7 @@ export function readAlertFailure(r, end) {
   }
   return m;
 }
-export const AlertFailure = messageType('docker.swarmkit.v1.AlertFailure', createAlertFailure, writeAlertFailure, readAlertFailure);
+export const AlertFailure = /* @__PURE__ */ messageType('docker.swarmkit.v1.AlertFailure', createAlertFailure, writeAlertFailure, readAlertFailure);
 
 export function createAlertMute(init) {
   return { scope: '', objectId: '', until: undefined, ...init };
@@ -687,7 +687,7 @@ export function readAlertMute(r, end) {
   }
   return m;
 }
-export const AlertMute = messageType('docker.swarmkit.v1.AlertMute', createAlertMute, writeAlertMute, readAlertMute);
+export const AlertMute = /* @__PURE__ */ messageType('docker.swarmkit.v1.AlertMute', createAlertMute, writeAlertMute, readAlertMute);
 
 export function createAlertDestination(init) {
   return { secret: '', format: '', failure: undefined, ...init };
@@ -721,7 +721,7 @@ export function readAlertDestination(r, end) {
   }
   return m;
 }
-export const AlertDestination = messageType('docker.swarmkit.v1.AlertDestination', createAlertDestination, writeAlertDestination, readAlertDestination);
+export const AlertDestination = /* @__PURE__ */ messageType('docker.swarmkit.v1.AlertDestination', createAlertDestination, writeAlertDestination, readAlertDestination);
 
 export function createAlert(init) {
   return { problem: undefined, state: '', ...init };
@@ -750,7 +750,7 @@ export function readAlert(r, end) {
   }
   return m;
 }
-export const Alert = messageType('docker.swarmkit.v1.Alert', createAlert, writeAlert, readAlert);
+export const Alert = /* @__PURE__ */ messageType('docker.swarmkit.v1.Alert', createAlert, writeAlert, readAlert);
 
 export function createListAlertsRequest(init) {
   return { ...init };
@@ -769,7 +769,7 @@ export function readListAlertsRequest(r, end) {
   }
   return m;
 }
-export const ListAlertsRequest = messageType('docker.swarmkit.v1.ListAlertsRequest', createListAlertsRequest, writeListAlertsRequest, readListAlertsRequest);
+export const ListAlertsRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListAlertsRequest', createListAlertsRequest, writeListAlertsRequest, readListAlertsRequest);
 
 export function createListAlertsResponse(init) {
   return { receiver: undefined, heartbeat: undefined, deliveredAt: undefined, alerts: emptyList, mutes: emptyList, ...init };
@@ -813,7 +813,7 @@ export function readListAlertsResponse(r, end) {
   }
   return m;
 }
-export const ListAlertsResponse = messageType('docker.swarmkit.v1.ListAlertsResponse', createListAlertsResponse, writeListAlertsResponse, readListAlertsResponse);
+export const ListAlertsResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListAlertsResponse', createListAlertsResponse, writeListAlertsResponse, readListAlertsResponse);
 
 export function createTestAlertsRequest(init) {
   return { ...init };
@@ -832,7 +832,7 @@ export function readTestAlertsRequest(r, end) {
   }
   return m;
 }
-export const TestAlertsRequest = messageType('docker.swarmkit.v1.TestAlertsRequest', createTestAlertsRequest, writeTestAlertsRequest, readTestAlertsRequest);
+export const TestAlertsRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.TestAlertsRequest', createTestAlertsRequest, writeTestAlertsRequest, readTestAlertsRequest);
 
 export function createTestAlertsResponse(init) {
   return { receiver: undefined, heartbeat: undefined, ...init };
@@ -861,7 +861,7 @@ export function readTestAlertsResponse(r, end) {
   }
   return m;
 }
-export const TestAlertsResponse = messageType('docker.swarmkit.v1.TestAlertsResponse', createTestAlertsResponse, writeTestAlertsResponse, readTestAlertsResponse);
+export const TestAlertsResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.TestAlertsResponse', createTestAlertsResponse, writeTestAlertsResponse, readTestAlertsResponse);
 
 export function createMuteAlertsRequest(init) {
   return { scope: '', duration: undefined, ...init };
@@ -890,7 +890,7 @@ export function readMuteAlertsRequest(r, end) {
   }
   return m;
 }
-export const MuteAlertsRequest = messageType('docker.swarmkit.v1.MuteAlertsRequest', createMuteAlertsRequest, writeMuteAlertsRequest, readMuteAlertsRequest);
+export const MuteAlertsRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.MuteAlertsRequest', createMuteAlertsRequest, writeMuteAlertsRequest, readMuteAlertsRequest);
 
 export function createMuteAlertsResponse(init) {
   return { mute: undefined, ...init };
@@ -914,7 +914,7 @@ export function readMuteAlertsResponse(r, end) {
   }
   return m;
 }
-export const MuteAlertsResponse = messageType('docker.swarmkit.v1.MuteAlertsResponse', createMuteAlertsResponse, writeMuteAlertsResponse, readMuteAlertsResponse);
+export const MuteAlertsResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.MuteAlertsResponse', createMuteAlertsResponse, writeMuteAlertsResponse, readMuteAlertsResponse);
 
 export function createProblem(init) {
   return { id: '', kind: '', severity: 0, objectType: '', objectName: '', nodeId: '', serviceId: '', stack: '', since: undefined, cause: '', remedy: '', command: '', rootId: '', calmMs: 0, isCalm: false, ...init };
@@ -1008,7 +1008,7 @@ export function readProblem(r, end) {
   }
   return m;
 }
-export const Problem = messageType('docker.swarmkit.v1.Problem', createProblem, writeProblem, readProblem);
+export const Problem = /* @__PURE__ */ messageType('docker.swarmkit.v1.Problem', createProblem, writeProblem, readProblem);
 
 export function createGetStatusRequest(init) {
   return { onlyProblems: false, ...init };
@@ -1032,7 +1032,7 @@ export function readGetStatusRequest(r, end) {
   }
   return m;
 }
-export const GetStatusRequest = messageType('docker.swarmkit.v1.GetStatusRequest', createGetStatusRequest, writeGetStatusRequest, readGetStatusRequest);
+export const GetStatusRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetStatusRequest', createGetStatusRequest, writeGetStatusRequest, readGetStatusRequest);
 
 export function createGetStatusResponse(init) {
   return { problems: emptyList, advice: emptyList, stacks: emptyList, nodes: 0, readyNodes: 0, managers: 0, reachableManagers: 0, floating: undefined, ...init };
@@ -1091,7 +1091,7 @@ export function readGetStatusResponse(r, end) {
   }
   return m;
 }
-export const GetStatusResponse = messageType('docker.swarmkit.v1.GetStatusResponse', createGetStatusResponse, writeGetStatusResponse, readGetStatusResponse);
+export const GetStatusResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetStatusResponse', createGetStatusResponse, writeGetStatusResponse, readGetStatusResponse);
 
 export function createFloatingStatus(init) {
   return { addresses: emptyList, job: '', routerId: 0, nodes: emptyList, isHolderUnknown: false, ...init };
@@ -1135,7 +1135,7 @@ export function readFloatingStatus(r, end) {
   }
   return m;
 }
-export const FloatingStatus = messageType('docker.swarmkit.v1.FloatingStatus', createFloatingStatus, writeFloatingStatus, readFloatingStatus);
+export const FloatingStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.FloatingStatus', createFloatingStatus, writeFloatingStatus, readFloatingStatus);
 
 export function createFloatingNode(init) {
   return { nodeId: '', hostname: '', isHolder: false, exclusion: '', unfitness: '', ...init };
@@ -1179,7 +1179,7 @@ export function readFloatingNode(r, end) {
   }
   return m;
 }
-export const FloatingNode = messageType('docker.swarmkit.v1.FloatingNode', createFloatingNode, writeFloatingNode, readFloatingNode);
+export const FloatingNode = /* @__PURE__ */ messageType('docker.swarmkit.v1.FloatingNode', createFloatingNode, writeFloatingNode, readFloatingNode);
 
 export function createStackCounts(init) {
   return { name: '', services: 0, runningTasks: 0, desiredTasks: 0, finishedTasks: 0, ...init };
@@ -1223,7 +1223,7 @@ export function readStackCounts(r, end) {
   }
   return m;
 }
-export const StackCounts = messageType('docker.swarmkit.v1.StackCounts', createStackCounts, writeStackCounts, readStackCounts);
+export const StackCounts = /* @__PURE__ */ messageType('docker.swarmkit.v1.StackCounts', createStackCounts, writeStackCounts, readStackCounts);
 
 export function createGetForecastRequest(init) {
   return { node: '', ...init };
@@ -1247,7 +1247,7 @@ export function readGetForecastRequest(r, end) {
   }
   return m;
 }
-export const GetForecastRequest = messageType('docker.swarmkit.v1.GetForecastRequest', createGetForecastRequest, writeGetForecastRequest, readGetForecastRequest);
+export const GetForecastRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetForecastRequest', createGetForecastRequest, writeGetForecastRequest, readGetForecastRequest);
 
 export function createGetForecastResponse(init) {
   return { forecasts: emptyList, ...init };
@@ -1271,7 +1271,7 @@ export function readGetForecastResponse(r, end) {
   }
   return m;
 }
-export const GetForecastResponse = messageType('docker.swarmkit.v1.GetForecastResponse', createGetForecastResponse, writeGetForecastResponse, readGetForecastResponse);
+export const GetForecastResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetForecastResponse', createGetForecastResponse, writeGetForecastResponse, readGetForecastResponse);
 
 export function createForecast(init) {
   return { nodeId: '', hostname: '', effects: emptyList, ...init };
@@ -1305,7 +1305,7 @@ export function readForecast(r, end) {
   }
   return m;
 }
-export const Forecast = messageType('docker.swarmkit.v1.Forecast', createForecast, writeForecast, readForecast);
+export const Forecast = /* @__PURE__ */ messageType('docker.swarmkit.v1.Forecast', createForecast, writeForecast, readForecast);
 
 export function createLossEffect(init) {
   return { objectType: '', objectName: '', serviceId: '', stack: '', outcome: 0, detail: '', replicas: 0, ...init };
@@ -1359,7 +1359,7 @@ export function readLossEffect(r, end) {
   }
   return m;
 }
-export const LossEffect = messageType('docker.swarmkit.v1.LossEffect', createLossEffect, writeLossEffect, readLossEffect);
+export const LossEffect = /* @__PURE__ */ messageType('docker.swarmkit.v1.LossEffect', createLossEffect, writeLossEffect, readLossEffect);
 
 export function createBackupTarget(init) {
   return { spec: undefined, repositoryId: '', createdAt: undefined, lastStateBackup: undefined, stateError: '', prunedAt: undefined, pruneError: '', lineage: '', stateDigest: '', ownersDigest: '', garbageSince: undefined, formerLineages: emptyList, checkedAt: undefined, checkError: '', damage: undefined, doubtedUntil: undefined, wantedCheck: undefined, checkCount: 0, unsavedImages: emptyList, restoredStateTime: undefined, missingVolumes: emptyList, ...init };
@@ -1483,7 +1483,7 @@ export function readBackupTarget(r, end) {
   }
   return m;
 }
-export const BackupTarget = messageType('docker.swarmkit.v1.BackupTarget', createBackupTarget, writeBackupTarget, readBackupTarget);
+export const BackupTarget = /* @__PURE__ */ messageType('docker.swarmkit.v1.BackupTarget', createBackupTarget, writeBackupTarget, readBackupTarget);
 
 export function createUnsavedImage(init) {
   return { reference: '', error: '', needsLogin: false, ...init };
@@ -1517,7 +1517,7 @@ export function readUnsavedImage(r, end) {
   }
   return m;
 }
-export const UnsavedImage = messageType('docker.swarmkit.v1.UnsavedImage', createUnsavedImage, writeUnsavedImage, readUnsavedImage);
+export const UnsavedImage = /* @__PURE__ */ messageType('docker.swarmkit.v1.UnsavedImage', createUnsavedImage, writeUnsavedImage, readUnsavedImage);
 
 export function createSavedImage(init) {
   return { repositoryId: '', lineage: '', reference: '', platform: '', isBuilt: false, blobs: emptyMap, formerSnapshotIds: emptyList, savedAt: undefined, firstStateMs: 0, lastStateMs: 0, ...init };
@@ -1599,7 +1599,7 @@ export function readSavedImage(r, end) {
   }
   return m;
 }
-export const SavedImage = messageType('docker.swarmkit.v1.SavedImage', createSavedImage, writeSavedImage, readSavedImage);
+export const SavedImage = /* @__PURE__ */ messageType('docker.swarmkit.v1.SavedImage', createSavedImage, writeSavedImage, readSavedImage);
 
 export function createBackupOmission(init) {
   return { kind: 0, name: '', place: '', ...init };
@@ -1633,7 +1633,7 @@ export function readBackupOmission(r, end) {
   }
   return m;
 }
-export const BackupOmission = messageType('docker.swarmkit.v1.BackupOmission', createBackupOmission, writeBackupOmission, readBackupOmission);
+export const BackupOmission = /* @__PURE__ */ messageType('docker.swarmkit.v1.BackupOmission', createBackupOmission, writeBackupOmission, readBackupOmission);
 
 export function createTargetDamage(init) {
   return { kind: 0, detail: '', files: emptyList, backupIds: emptyList, ...init };
@@ -1672,7 +1672,7 @@ export function readTargetDamage(r, end) {
   }
   return m;
 }
-export const TargetDamage = messageType('docker.swarmkit.v1.TargetDamage', createTargetDamage, writeTargetDamage, readTargetDamage);
+export const TargetDamage = /* @__PURE__ */ messageType('docker.swarmkit.v1.TargetDamage', createTargetDamage, writeTargetDamage, readTargetDamage);
 
 export function createTargetCheck(init) {
   return { readsAll: false, repairs: false, removeBackupIds: emptyList, ...init };
@@ -1706,7 +1706,7 @@ export function readTargetCheck(r, end) {
   }
   return m;
 }
-export const TargetCheck = messageType('docker.swarmkit.v1.TargetCheck', createTargetCheck, writeTargetCheck, readTargetCheck);
+export const TargetCheck = /* @__PURE__ */ messageType('docker.swarmkit.v1.TargetCheck', createTargetCheck, writeTargetCheck, readTargetCheck);
 
 export function createCheckBackupTargetRequest(init) {
   return { name: '', check: undefined, ...init };
@@ -1735,7 +1735,7 @@ export function readCheckBackupTargetRequest(r, end) {
   }
   return m;
 }
-export const CheckBackupTargetRequest = messageType('docker.swarmkit.v1.CheckBackupTargetRequest', createCheckBackupTargetRequest, writeCheckBackupTargetRequest, readCheckBackupTargetRequest);
+export const CheckBackupTargetRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CheckBackupTargetRequest', createCheckBackupTargetRequest, writeCheckBackupTargetRequest, readCheckBackupTargetRequest);
 
 export function createBackupTargetSpec(init) {
   return { name: '', url: '', passwordSecret: '', secret: '', schedule: '', keep: '', checkSchedule: '', ...init };
@@ -1789,7 +1789,7 @@ export function readBackupTargetSpec(r, end) {
   }
   return m;
 }
-export const BackupTargetSpec = messageType('docker.swarmkit.v1.BackupTargetSpec', createBackupTargetSpec, writeBackupTargetSpec, readBackupTargetSpec);
+export const BackupTargetSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.BackupTargetSpec', createBackupTargetSpec, writeBackupTargetSpec, readBackupTargetSpec);
 
 export function createCreateBackupTargetRequest(init) {
   return { spec: undefined, ...init };
@@ -1813,7 +1813,7 @@ export function readCreateBackupTargetRequest(r, end) {
   }
   return m;
 }
-export const CreateBackupTargetRequest = messageType('docker.swarmkit.v1.CreateBackupTargetRequest', createCreateBackupTargetRequest, writeCreateBackupTargetRequest, readCreateBackupTargetRequest);
+export const CreateBackupTargetRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateBackupTargetRequest', createCreateBackupTargetRequest, writeCreateBackupTargetRequest, readCreateBackupTargetRequest);
 
 export function createUpdateBackupTargetRequest(init) {
   return { spec: undefined, ...init };
@@ -1837,7 +1837,7 @@ export function readUpdateBackupTargetRequest(r, end) {
   }
   return m;
 }
-export const UpdateBackupTargetRequest = messageType('docker.swarmkit.v1.UpdateBackupTargetRequest', createUpdateBackupTargetRequest, writeUpdateBackupTargetRequest, readUpdateBackupTargetRequest);
+export const UpdateBackupTargetRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateBackupTargetRequest', createUpdateBackupTargetRequest, writeUpdateBackupTargetRequest, readUpdateBackupTargetRequest);
 
 export function createBackupTargetResponse(init) {
   return { target: undefined, isNew: false, warnings: emptyList, ...init };
@@ -1871,7 +1871,7 @@ export function readBackupTargetResponse(r, end) {
   }
   return m;
 }
-export const BackupTargetResponse = messageType('docker.swarmkit.v1.BackupTargetResponse', createBackupTargetResponse, writeBackupTargetResponse, readBackupTargetResponse);
+export const BackupTargetResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.BackupTargetResponse', createBackupTargetResponse, writeBackupTargetResponse, readBackupTargetResponse);
 
 export function createRemoveBackupTargetRequest(init) {
   return { name: '', ...init };
@@ -1895,7 +1895,7 @@ export function readRemoveBackupTargetRequest(r, end) {
   }
   return m;
 }
-export const RemoveBackupTargetRequest = messageType('docker.swarmkit.v1.RemoveBackupTargetRequest', createRemoveBackupTargetRequest, writeRemoveBackupTargetRequest, readRemoveBackupTargetRequest);
+export const RemoveBackupTargetRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveBackupTargetRequest', createRemoveBackupTargetRequest, writeRemoveBackupTargetRequest, readRemoveBackupTargetRequest);
 
 export function createRemoveBackupTargetResponse(init) {
   return { ...init };
@@ -1914,7 +1914,7 @@ export function readRemoveBackupTargetResponse(r, end) {
   }
   return m;
 }
-export const RemoveBackupTargetResponse = messageType('docker.swarmkit.v1.RemoveBackupTargetResponse', createRemoveBackupTargetResponse, writeRemoveBackupTargetResponse, readRemoveBackupTargetResponse);
+export const RemoveBackupTargetResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveBackupTargetResponse', createRemoveBackupTargetResponse, writeRemoveBackupTargetResponse, readRemoveBackupTargetResponse);
 
 export function createGetBackupStatusRequest(init) {
   return { all: false, ...init };
@@ -1938,7 +1938,7 @@ export function readGetBackupStatusRequest(r, end) {
   }
   return m;
 }
-export const GetBackupStatusRequest = messageType('docker.swarmkit.v1.GetBackupStatusRequest', createGetBackupStatusRequest, writeGetBackupStatusRequest, readGetBackupStatusRequest);
+export const GetBackupStatusRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetBackupStatusRequest', createGetBackupStatusRequest, writeGetBackupStatusRequest, readGetBackupStatusRequest);
 
 export function createBackupStatus(init) {
   return { targets: emptyList, volumes: emptyList, omissions: emptyList, conditions: emptyList, ...init };
@@ -1977,7 +1977,7 @@ export function readBackupStatus(r, end) {
   }
   return m;
 }
-export const BackupStatus = messageType('docker.swarmkit.v1.BackupStatus', createBackupStatus, writeBackupStatus, readBackupStatus);
+export const BackupStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.BackupStatus', createBackupStatus, writeBackupStatus, readBackupStatus);
 
 export function createBackupTargetStatus(init) {
   return { target: undefined, warning: '', ...init };
@@ -2006,7 +2006,7 @@ export function readBackupTargetStatus(r, end) {
   }
   return m;
 }
-export const BackupTargetStatus = messageType('docker.swarmkit.v1.BackupTargetStatus', createBackupTargetStatus, writeBackupTargetStatus, readBackupTargetStatus);
+export const BackupTargetStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.BackupTargetStatus', createBackupTargetStatus, writeBackupTargetStatus, readBackupTargetStatus);
 
 export function createVolumeBackupStatus(init) {
   return { volume: undefined, serviceName: '', target: '', schedule: '', nextAt: undefined, warning: '', state: 0, users: emptyList, together: emptyList, recovery: '', recoveryCondition: '', ...init };
@@ -2080,7 +2080,7 @@ export function readVolumeBackupStatus(r, end) {
   }
   return m;
 }
-export const VolumeBackupStatus = messageType('docker.swarmkit.v1.VolumeBackupStatus', createVolumeBackupStatus, writeVolumeBackupStatus, readVolumeBackupStatus);
+export const VolumeBackupStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeBackupStatus', createVolumeBackupStatus, writeVolumeBackupStatus, readVolumeBackupStatus);
 
 export function createVolumeBackupStatusUser(init) {
   return { serviceId: '', serviceName: '', stack: '', ...init };
@@ -2114,7 +2114,7 @@ export function readVolumeBackupStatusUser(r, end) {
   }
   return m;
 }
-export const VolumeBackupStatusUser = messageType('docker.swarmkit.v1.VolumeBackupStatus.User', createVolumeBackupStatusUser, writeVolumeBackupStatusUser, readVolumeBackupStatusUser);
+export const VolumeBackupStatusUser = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeBackupStatus.User', createVolumeBackupStatusUser, writeVolumeBackupStatusUser, readVolumeBackupStatusUser);
 
 export function createListBackupsRequest(init) {
   return { target: '', volumeName: '', ...init };
@@ -2143,7 +2143,7 @@ export function readListBackupsRequest(r, end) {
   }
   return m;
 }
-export const ListBackupsRequest = messageType('docker.swarmkit.v1.ListBackupsRequest', createListBackupsRequest, writeListBackupsRequest, readListBackupsRequest);
+export const ListBackupsRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListBackupsRequest', createListBackupsRequest, writeListBackupsRequest, readListBackupsRequest);
 
 export function createListBackupsResponse(init) {
   return { backups: emptyList, warnings: emptyList, ...init };
@@ -2172,7 +2172,7 @@ export function readListBackupsResponse(r, end) {
   }
   return m;
 }
-export const ListBackupsResponse = messageType('docker.swarmkit.v1.ListBackupsResponse', createListBackupsResponse, writeListBackupsResponse, readListBackupsResponse);
+export const ListBackupsResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListBackupsResponse', createListBackupsResponse, writeListBackupsResponse, readListBackupsResponse);
 
 export function createRunBackupRequest(init) {
   return { volumeName: '', node: '', target: '', ...init };
@@ -2206,7 +2206,7 @@ export function readRunBackupRequest(r, end) {
   }
   return m;
 }
-export const RunBackupRequest = messageType('docker.swarmkit.v1.RunBackupRequest', createRunBackupRequest, writeRunBackupRequest, readRunBackupRequest);
+export const RunBackupRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RunBackupRequest', createRunBackupRequest, writeRunBackupRequest, readRunBackupRequest);
 
 export function createRunBackupResponse(init) {
   return { operations: emptyList, stateBackups: emptyList, errors: emptyList, unusedVolumes: emptyList, ...init };
@@ -2245,7 +2245,7 @@ export function readRunBackupResponse(r, end) {
   }
   return m;
 }
-export const RunBackupResponse = messageType('docker.swarmkit.v1.RunBackupResponse', createRunBackupResponse, writeRunBackupResponse, readRunBackupResponse);
+export const RunBackupResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RunBackupResponse', createRunBackupResponse, writeRunBackupResponse, readRunBackupResponse);
 
 export function createUnusedVolume(init) {
   return { name: '', nodeId: '', hostname: '', ...init };
@@ -2279,7 +2279,7 @@ export function readUnusedVolume(r, end) {
   }
   return m;
 }
-export const UnusedVolume = messageType('docker.swarmkit.v1.UnusedVolume', createUnusedVolume, writeUnusedVolume, readUnusedVolume);
+export const UnusedVolume = /* @__PURE__ */ messageType('docker.swarmkit.v1.UnusedVolume', createUnusedVolume, writeUnusedVolume, readUnusedVolume);
 
 export function createRestoreBackupRequest(init) {
   return { volumeName: '', fromNode: '', toNode: '', at: undefined, backupId: '', target: '', isRecovery: false, allowsEmpty: false, isDryRun: false, includesGroup: false, newName: '', isInto: false, isForFiles: false, ...init };
@@ -2363,7 +2363,7 @@ export function readRestoreBackupRequest(r, end) {
   }
   return m;
 }
-export const RestoreBackupRequest = messageType('docker.swarmkit.v1.RestoreBackupRequest', createRestoreBackupRequest, writeRestoreBackupRequest, readRestoreBackupRequest);
+export const RestoreBackupRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RestoreBackupRequest', createRestoreBackupRequest, writeRestoreBackupRequest, readRestoreBackupRequest);
 
 export function createGetBackupResponse(init) {
   return { backup: undefined, root: '', notes: emptyList, ...init };
@@ -2397,7 +2397,7 @@ export function readGetBackupResponse(r, end) {
   }
   return m;
 }
-export const GetBackupResponse = messageType('docker.swarmkit.v1.GetBackupResponse', createGetBackupResponse, writeGetBackupResponse, readGetBackupResponse);
+export const GetBackupResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetBackupResponse', createGetBackupResponse, writeGetBackupResponse, readGetBackupResponse);
 
 export function createTrackedVolume(init) {
   return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: emptyList, lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, abandonedGeneration: 0, backupPeers: undefined, isBackupMissing: false, failedUploadIds: emptyList, twinNodeIds: emptyList, ...init };
@@ -2506,7 +2506,7 @@ export function readTrackedVolume(r, end) {
   }
   return m;
 }
-export const TrackedVolume = messageType('docker.swarmkit.v1.TrackedVolume', createTrackedVolume, writeTrackedVolume, readTrackedVolume);
+export const TrackedVolume = /* @__PURE__ */ messageType('docker.swarmkit.v1.TrackedVolume', createTrackedVolume, writeTrackedVolume, readTrackedVolume);
 
 export function createBackupPeers(init) {
   return { nodeIds: emptyList, ...init };
@@ -2530,7 +2530,7 @@ export function readBackupPeers(r, end) {
   }
   return m;
 }
-export const BackupPeers = messageType('docker.swarmkit.v1.BackupPeers', createBackupPeers, writeBackupPeers, readBackupPeers);
+export const BackupPeers = /* @__PURE__ */ messageType('docker.swarmkit.v1.BackupPeers', createBackupPeers, writeBackupPeers, readBackupPeers);
 
 export function createFormerCopy(init) {
   return { nodeId: '', generation: 0, asideName: '', expiresAt: undefined, lostWrites: undefined, ...init };
@@ -2574,7 +2574,7 @@ export function readFormerCopy(r, end) {
   }
   return m;
 }
-export const FormerCopy = messageType('docker.swarmkit.v1.FormerCopy', createFormerCopy, writeFormerCopy, readFormerCopy);
+export const FormerCopy = /* @__PURE__ */ messageType('docker.swarmkit.v1.FormerCopy', createFormerCopy, writeFormerCopy, readFormerCopy);
 
 export function createLostWrites(init) {
   return { backupTime: undefined, silentSince: undefined, serviceId: '', ...init };
@@ -2608,7 +2608,7 @@ export function readLostWrites(r, end) {
   }
   return m;
 }
-export const LostWrites = messageType('docker.swarmkit.v1.LostWrites', createLostWrites, writeLostWrites, readLostWrites);
+export const LostWrites = /* @__PURE__ */ messageType('docker.swarmkit.v1.LostWrites', createLostWrites, writeLostWrites, readLostWrites);
 
 export function createNodeOutage(init) {
   return { nodeId: '', silentSince: undefined, notes: emptyMap, operationIds: emptyMap, ...init };
@@ -2673,7 +2673,7 @@ export function readNodeOutage(r, end) {
   }
   return m;
 }
-export const NodeOutage = messageType('docker.swarmkit.v1.NodeOutage', createNodeOutage, writeNodeOutage, readNodeOutage);
+export const NodeOutage = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeOutage', createNodeOutage, writeNodeOutage, readNodeOutage);
 
 export function createBackup(init) {
   return { id: '', target: '', time: undefined, volumeId: '', volumeName: '', hostname: '', operationId: '', sizeBytes: 0, order: 0, flaw: '', isOfUnusedVolume: false, ...init };
@@ -2747,7 +2747,7 @@ export function readBackup(r, end) {
   }
   return m;
 }
-export const Backup = messageType('docker.swarmkit.v1.Backup', createBackup, writeBackup, readBackup);
+export const Backup = /* @__PURE__ */ messageType('docker.swarmkit.v1.Backup', createBackup, writeBackup, readBackup);
 
 export function createVolumeOperation(init) {
   return { id: '', kind: 0, phase: 0, volumes: emptyList, fromNodeId: '', fromHostname: '', toNodeId: '', toHostname: '', isRecovery: false, target: '', quiesce: '', before: '', error: '', isDrain: false, createdAt: undefined, endedAt: undefined, attempts: 0, notes: emptyList, capturedAt: undefined, stack: '', isCancelled: false, isManual: false, beforeService: '', ...init };
@@ -2881,7 +2881,7 @@ export function readVolumeOperation(r, end) {
   }
   return m;
 }
-export const VolumeOperation = messageType('docker.swarmkit.v1.VolumeOperation', createVolumeOperation, writeVolumeOperation, readVolumeOperation);
+export const VolumeOperation = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeOperation', createVolumeOperation, writeVolumeOperation, readVolumeOperation);
 
 export function createOperationVolume(init) {
   return { id: '', name: '', generation: 0, backup: undefined, presentId: '', presentGeneration: 0, lostWrites: undefined, ...init };
@@ -2935,7 +2935,7 @@ export function readOperationVolume(r, end) {
   }
   return m;
 }
-export const OperationVolume = messageType('docker.swarmkit.v1.OperationVolume', createOperationVolume, writeOperationVolume, readOperationVolume);
+export const OperationVolume = /* @__PURE__ */ messageType('docker.swarmkit.v1.OperationVolume', createOperationVolume, writeOperationVolume, readOperationVolume);
 
 export function createVolumeOperationStatus(init) {
   return { operation: undefined, message: '', doneBytes: 0, totalBytes: 0, ...init };
@@ -2974,7 +2974,7 @@ export function readVolumeOperationStatus(r, end) {
   }
   return m;
 }
-export const VolumeOperationStatus = messageType('docker.swarmkit.v1.VolumeOperationStatus', createVolumeOperationStatus, writeVolumeOperationStatus, readVolumeOperationStatus);
+export const VolumeOperationStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeOperationStatus', createVolumeOperationStatus, writeVolumeOperationStatus, readVolumeOperationStatus);
 
 export function createMoveVolumeRequest(init) {
   return { name: '', fromNode: '', toNode: '', ...init };
@@ -3008,7 +3008,7 @@ export function readMoveVolumeRequest(r, end) {
   }
   return m;
 }
-export const MoveVolumeRequest = messageType('docker.swarmkit.v1.MoveVolumeRequest', createMoveVolumeRequest, writeMoveVolumeRequest, readMoveVolumeRequest);
+export const MoveVolumeRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.MoveVolumeRequest', createMoveVolumeRequest, writeMoveVolumeRequest, readMoveVolumeRequest);
 
 export function createGetVolumeOperationRequest(init) {
   return { id: '', ...init };
@@ -3032,7 +3032,7 @@ export function readGetVolumeOperationRequest(r, end) {
   }
   return m;
 }
-export const GetVolumeOperationRequest = messageType('docker.swarmkit.v1.GetVolumeOperationRequest', createGetVolumeOperationRequest, writeGetVolumeOperationRequest, readGetVolumeOperationRequest);
+export const GetVolumeOperationRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetVolumeOperationRequest', createGetVolumeOperationRequest, writeGetVolumeOperationRequest, readGetVolumeOperationRequest);
 
 export function createListVolumeOperationsRequest(init) {
   return { ...init };
@@ -3051,7 +3051,7 @@ export function readListVolumeOperationsRequest(r, end) {
   }
   return m;
 }
-export const ListVolumeOperationsRequest = messageType('docker.swarmkit.v1.ListVolumeOperationsRequest', createListVolumeOperationsRequest, writeListVolumeOperationsRequest, readListVolumeOperationsRequest);
+export const ListVolumeOperationsRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListVolumeOperationsRequest', createListVolumeOperationsRequest, writeListVolumeOperationsRequest, readListVolumeOperationsRequest);
 
 export function createListVolumeOperationsResponse(init) {
   return { operations: emptyList, ...init };
@@ -3075,7 +3075,7 @@ export function readListVolumeOperationsResponse(r, end) {
   }
   return m;
 }
-export const ListVolumeOperationsResponse = messageType('docker.swarmkit.v1.ListVolumeOperationsResponse', createListVolumeOperationsResponse, writeListVolumeOperationsResponse, readListVolumeOperationsResponse);
+export const ListVolumeOperationsResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListVolumeOperationsResponse', createListVolumeOperationsResponse, writeListVolumeOperationsResponse, readListVolumeOperationsResponse);
 
 export function createCancelVolumeOperationRequest(init) {
   return { id: '', ...init };
@@ -3099,7 +3099,7 @@ export function readCancelVolumeOperationRequest(r, end) {
   }
   return m;
 }
-export const CancelVolumeOperationRequest = messageType('docker.swarmkit.v1.CancelVolumeOperationRequest', createCancelVolumeOperationRequest, writeCancelVolumeOperationRequest, readCancelVolumeOperationRequest);
+export const CancelVolumeOperationRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CancelVolumeOperationRequest', createCancelVolumeOperationRequest, writeCancelVolumeOperationRequest, readCancelVolumeOperationRequest);
 
 export function createGetNodeDrainRequest(init) {
   return { nodeId: '', ...init };
@@ -3123,7 +3123,7 @@ export function readGetNodeDrainRequest(r, end) {
   }
   return m;
 }
-export const GetNodeDrainRequest = messageType('docker.swarmkit.v1.GetNodeDrainRequest', createGetNodeDrainRequest, writeGetNodeDrainRequest, readGetNodeDrainRequest);
+export const GetNodeDrainRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetNodeDrainRequest', createGetNodeDrainRequest, writeGetNodeDrainRequest, readGetNodeDrainRequest);
 
 export function createNodeDrain(init) {
   return { tasksLeft: 0, volumes: emptyList, tasksKept: 0, leavingTasks: emptyList, warnings: emptyList, ...init };
@@ -3167,7 +3167,7 @@ export function readNodeDrain(r, end) {
   }
   return m;
 }
-export const NodeDrain = messageType('docker.swarmkit.v1.NodeDrain', createNodeDrain, writeNodeDrain, readNodeDrain);
+export const NodeDrain = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeDrain', createNodeDrain, writeNodeDrain, readNodeDrain);
 
 export function createLeavingTask(init) {
   return { serviceId: '', serviceName: '', slot: 0, problem: '', isStuck: false, isStopping: false, stopMsMax: 0, folder: '', ...init };
@@ -3226,7 +3226,7 @@ export function readLeavingTask(r, end) {
   }
   return m;
 }
-export const LeavingTask = messageType('docker.swarmkit.v1.LeavingTask', createLeavingTask, writeLeavingTask, readLeavingTask);
+export const LeavingTask = /* @__PURE__ */ messageType('docker.swarmkit.v1.LeavingTask', createLeavingTask, writeLeavingTask, readLeavingTask);
 
 export function createDrainedVolume(init) {
   return { name: '', move: undefined, refusal: '', isNeeded: false, ...init };
@@ -3265,7 +3265,7 @@ export function readDrainedVolume(r, end) {
   }
   return m;
 }
-export const DrainedVolume = messageType('docker.swarmkit.v1.DrainedVolume', createDrainedVolume, writeDrainedVolume, readDrainedVolume);
+export const DrainedVolume = /* @__PURE__ */ messageType('docker.swarmkit.v1.DrainedVolume', createDrainedVolume, writeDrainedVolume, readDrainedVolume);
 
 export function createGetRootCACertificateRequest(init) {
   return { ...init };
@@ -3284,7 +3284,7 @@ export function readGetRootCACertificateRequest(r, end) {
   }
   return m;
 }
-export const GetRootCACertificateRequest = messageType('docker.swarmkit.v1.GetRootCACertificateRequest', createGetRootCACertificateRequest, writeGetRootCACertificateRequest, readGetRootCACertificateRequest);
+export const GetRootCACertificateRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetRootCACertificateRequest', createGetRootCACertificateRequest, writeGetRootCACertificateRequest, readGetRootCACertificateRequest);
 
 export function createGetRootCACertificateResponse(init) {
   return { certificate: emptyBytes, ...init };
@@ -3308,7 +3308,7 @@ export function readGetRootCACertificateResponse(r, end) {
   }
   return m;
 }
-export const GetRootCACertificateResponse = messageType('docker.swarmkit.v1.GetRootCACertificateResponse', createGetRootCACertificateResponse, writeGetRootCACertificateResponse, readGetRootCACertificateResponse);
+export const GetRootCACertificateResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetRootCACertificateResponse', createGetRootCACertificateResponse, writeGetRootCACertificateResponse, readGetRootCACertificateResponse);
 
 export function createGetUnlockKeyRequest(init) {
   return { ...init };
@@ -3327,7 +3327,7 @@ export function readGetUnlockKeyRequest(r, end) {
   }
   return m;
 }
-export const GetUnlockKeyRequest = messageType('docker.swarmkit.v1.GetUnlockKeyRequest', createGetUnlockKeyRequest, writeGetUnlockKeyRequest, readGetUnlockKeyRequest);
+export const GetUnlockKeyRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetUnlockKeyRequest', createGetUnlockKeyRequest, writeGetUnlockKeyRequest, readGetUnlockKeyRequest);
 
 export function createGetUnlockKeyResponse(init) {
   return { unlockKey: emptyBytes, version: undefined, ...init };
@@ -3356,7 +3356,7 @@ export function readGetUnlockKeyResponse(r, end) {
   }
   return m;
 }
-export const GetUnlockKeyResponse = messageType('docker.swarmkit.v1.GetUnlockKeyResponse', createGetUnlockKeyResponse, writeGetUnlockKeyResponse, readGetUnlockKeyResponse);
+export const GetUnlockKeyResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetUnlockKeyResponse', createGetUnlockKeyResponse, writeGetUnlockKeyResponse, readGetUnlockKeyResponse);
 
 export function createIssueNodeCertificateRequest(init) {
   return { role: 0, csr: emptyBytes, token: '', availability: 0, hostNetworks: emptyList, abilities: undefined, dialedAddr: '', dataPathAddr: '', ...init };
@@ -3415,7 +3415,7 @@ export function readIssueNodeCertificateRequest(r, end) {
   }
   return m;
 }
-export const IssueNodeCertificateRequest = messageType('docker.swarmkit.v1.IssueNodeCertificateRequest', createIssueNodeCertificateRequest, writeIssueNodeCertificateRequest, readIssueNodeCertificateRequest);
+export const IssueNodeCertificateRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.IssueNodeCertificateRequest', createIssueNodeCertificateRequest, writeIssueNodeCertificateRequest, readIssueNodeCertificateRequest);
 
 export function createIssueNodeCertificateResponse(init) {
   return { nodeId: '', nodeMembership: 0, warnings: emptyList, isRehearsal: false, callerAddr: '', mustEncrypt: false, ...init };
@@ -3464,7 +3464,7 @@ export function readIssueNodeCertificateResponse(r, end) {
   }
   return m;
 }
-export const IssueNodeCertificateResponse = messageType('docker.swarmkit.v1.IssueNodeCertificateResponse', createIssueNodeCertificateResponse, writeIssueNodeCertificateResponse, readIssueNodeCertificateResponse);
+export const IssueNodeCertificateResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.IssueNodeCertificateResponse', createIssueNodeCertificateResponse, writeIssueNodeCertificateResponse, readIssueNodeCertificateResponse);
 
 export function createNodeCertificateStatusRequest(init) {
   return { nodeId: '', ...init };
@@ -3488,7 +3488,7 @@ export function readNodeCertificateStatusRequest(r, end) {
   }
   return m;
 }
-export const NodeCertificateStatusRequest = messageType('docker.swarmkit.v1.NodeCertificateStatusRequest', createNodeCertificateStatusRequest, writeNodeCertificateStatusRequest, readNodeCertificateStatusRequest);
+export const NodeCertificateStatusRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeCertificateStatusRequest', createNodeCertificateStatusRequest, writeNodeCertificateStatusRequest, readNodeCertificateStatusRequest);
 
 export function createNodeCertificateStatusResponse(init) {
   return { status: undefined, certificate: undefined, ...init };
@@ -3517,7 +3517,7 @@ export function readNodeCertificateStatusResponse(r, end) {
   }
   return m;
 }
-export const NodeCertificateStatusResponse = messageType('docker.swarmkit.v1.NodeCertificateStatusResponse', createNodeCertificateStatusResponse, writeNodeCertificateStatusResponse, readNodeCertificateStatusResponse);
+export const NodeCertificateStatusResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeCertificateStatusResponse', createNodeCertificateStatusResponse, writeNodeCertificateStatusResponse, readNodeCertificateStatusResponse);
 
 export function createProcessRaftMessageRequest(init) {
   return { message: undefined, ...init };
@@ -3541,7 +3541,7 @@ export function readProcessRaftMessageRequest(r, end) {
   }
   return m;
 }
-export const ProcessRaftMessageRequest = messageType('docker.swarmkit.v1.ProcessRaftMessageRequest', createProcessRaftMessageRequest, writeProcessRaftMessageRequest, readProcessRaftMessageRequest);
+export const ProcessRaftMessageRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ProcessRaftMessageRequest', createProcessRaftMessageRequest, writeProcessRaftMessageRequest, readProcessRaftMessageRequest);
 
 export function createProcessRaftMessageResponse(init) {
   return { ...init };
@@ -3560,7 +3560,7 @@ export function readProcessRaftMessageResponse(r, end) {
   }
   return m;
 }
-export const ProcessRaftMessageResponse = messageType('docker.swarmkit.v1.ProcessRaftMessageResponse', createProcessRaftMessageResponse, writeProcessRaftMessageResponse, readProcessRaftMessageResponse);
+export const ProcessRaftMessageResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ProcessRaftMessageResponse', createProcessRaftMessageResponse, writeProcessRaftMessageResponse, readProcessRaftMessageResponse);
 
 export function createStreamRaftMessageRequest(init) {
   return { message: undefined, ...init };
@@ -3584,7 +3584,7 @@ export function readStreamRaftMessageRequest(r, end) {
   }
   return m;
 }
-export const StreamRaftMessageRequest = messageType('docker.swarmkit.v1.StreamRaftMessageRequest', createStreamRaftMessageRequest, writeStreamRaftMessageRequest, readStreamRaftMessageRequest);
+export const StreamRaftMessageRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.StreamRaftMessageRequest', createStreamRaftMessageRequest, writeStreamRaftMessageRequest, readStreamRaftMessageRequest);
 
 export function createStreamRaftMessageResponse(init) {
   return { ...init };
@@ -3603,7 +3603,7 @@ export function readStreamRaftMessageResponse(r, end) {
   }
   return m;
 }
-export const StreamRaftMessageResponse = messageType('docker.swarmkit.v1.StreamRaftMessageResponse', createStreamRaftMessageResponse, writeStreamRaftMessageResponse, readStreamRaftMessageResponse);
+export const StreamRaftMessageResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.StreamRaftMessageResponse', createStreamRaftMessageResponse, writeStreamRaftMessageResponse, readStreamRaftMessageResponse);
 
 export function createResolveAddressRequest(init) {
   return { raftId: 0, ...init };
@@ -3627,7 +3627,7 @@ export function readResolveAddressRequest(r, end) {
   }
   return m;
 }
-export const ResolveAddressRequest = messageType('docker.swarmkit.v1.ResolveAddressRequest', createResolveAddressRequest, writeResolveAddressRequest, readResolveAddressRequest);
+export const ResolveAddressRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ResolveAddressRequest', createResolveAddressRequest, writeResolveAddressRequest, readResolveAddressRequest);
 
 export function createResolveAddressResponse(init) {
   return { addr: '', ...init };
@@ -3651,7 +3651,7 @@ export function readResolveAddressResponse(r, end) {
   }
   return m;
 }
-export const ResolveAddressResponse = messageType('docker.swarmkit.v1.ResolveAddressResponse', createResolveAddressResponse, writeResolveAddressResponse, readResolveAddressResponse);
+export const ResolveAddressResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ResolveAddressResponse', createResolveAddressResponse, writeResolveAddressResponse, readResolveAddressResponse);
 
 export function createJoinRequest(init) {
   return { addr: '', level: 0, ...init };
@@ -3680,7 +3680,7 @@ export function readJoinRequest(r, end) {
   }
   return m;
 }
-export const JoinRequest = messageType('docker.swarmkit.v1.JoinRequest', createJoinRequest, writeJoinRequest, readJoinRequest);
+export const JoinRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.JoinRequest', createJoinRequest, writeJoinRequest, readJoinRequest);
 
 export function createJoinResponse(init) {
   return { raftId: 0, members: emptyList, removedMembers: emptyList, ...init };
@@ -3721,7 +3721,7 @@ export function readJoinResponse(r, end) {
   }
   return m;
 }
-export const JoinResponse = messageType('docker.swarmkit.v1.JoinResponse', createJoinResponse, writeJoinResponse, readJoinResponse);
+export const JoinResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.JoinResponse', createJoinResponse, writeJoinResponse, readJoinResponse);
 
 export function createLeaveRequest(init) {
   return { node: undefined, ...init };
@@ -3745,7 +3745,7 @@ export function readLeaveRequest(r, end) {
   }
   return m;
 }
-export const LeaveRequest = messageType('docker.swarmkit.v1.LeaveRequest', createLeaveRequest, writeLeaveRequest, readLeaveRequest);
+export const LeaveRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.LeaveRequest', createLeaveRequest, writeLeaveRequest, readLeaveRequest);
 
 export function createLeaveResponse(init) {
   return { ...init };
@@ -3764,7 +3764,7 @@ export function readLeaveResponse(r, end) {
   }
   return m;
 }
-export const LeaveResponse = messageType('docker.swarmkit.v1.LeaveResponse', createLeaveResponse, writeLeaveResponse, readLeaveResponse);
+export const LeaveResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.LeaveResponse', createLeaveResponse, writeLeaveResponse, readLeaveResponse);
 
 export function createLogContext(init) {
   return { serviceId: '', nodeId: '', taskId: '', ...init };
@@ -3798,7 +3798,7 @@ export function readLogContext(r, end) {
   }
   return m;
 }
-export const LogContext = messageType('docker.swarmkit.v1.LogContext', createLogContext, writeLogContext, readLogContext);
+export const LogContext = /* @__PURE__ */ messageType('docker.swarmkit.v1.LogContext', createLogContext, writeLogContext, readLogContext);
 
 export function createLogAttr(init) {
   return { key: '', value: '', ...init };
@@ -3827,7 +3827,7 @@ export function readLogAttr(r, end) {
   }
   return m;
 }
-export const LogAttr = messageType('docker.swarmkit.v1.LogAttr', createLogAttr, writeLogAttr, readLogAttr);
+export const LogAttr = /* @__PURE__ */ messageType('docker.swarmkit.v1.LogAttr', createLogAttr, writeLogAttr, readLogAttr);
 
 export function createRaftMember(init) {
   return { raftId: 0, nodeId: '', addr: '', status: undefined, ...init };
@@ -3866,7 +3866,7 @@ export function readRaftMember(r, end) {
   }
   return m;
 }
-export const RaftMember = messageType('docker.swarmkit.v1.RaftMember', createRaftMember, writeRaftMember, readRaftMember);
+export const RaftMember = /* @__PURE__ */ messageType('docker.swarmkit.v1.RaftMember', createRaftMember, writeRaftMember, readRaftMember);
 
 export function createVersion(init) {
   return { index: 0, ...init };
@@ -3890,7 +3890,7 @@ export function readVersion(r, end) {
   }
   return m;
 }
-export const Version = messageType('docker.swarmkit.v1.Version', createVersion, writeVersion, readVersion);
+export const Version = /* @__PURE__ */ messageType('docker.swarmkit.v1.Version', createVersion, writeVersion, readVersion);
 
 export function createIndexEntry(init) {
   return { key: '', val: '', ...init };
@@ -3919,7 +3919,7 @@ export function readIndexEntry(r, end) {
   }
   return m;
 }
-export const IndexEntry = messageType('docker.swarmkit.v1.IndexEntry', createIndexEntry, writeIndexEntry, readIndexEntry);
+export const IndexEntry = /* @__PURE__ */ messageType('docker.swarmkit.v1.IndexEntry', createIndexEntry, writeIndexEntry, readIndexEntry);
 
 export function createAnnotations(init) {
   return { name: '', labels: emptyMap, indices: emptyList, ...init };
@@ -3966,7 +3966,7 @@ export function readAnnotations(r, end) {
   }
   return m;
 }
-export const Annotations = messageType('docker.swarmkit.v1.Annotations', createAnnotations, writeAnnotations, readAnnotations);
+export const Annotations = /* @__PURE__ */ messageType('docker.swarmkit.v1.Annotations', createAnnotations, writeAnnotations, readAnnotations);
 
 export function createNamedGenericResource(init) {
   return { kind: '', value: '', ...init };
@@ -3995,7 +3995,7 @@ export function readNamedGenericResource(r, end) {
   }
   return m;
 }
-export const NamedGenericResource = messageType('docker.swarmkit.v1.NamedGenericResource', createNamedGenericResource, writeNamedGenericResource, readNamedGenericResource);
+export const NamedGenericResource = /* @__PURE__ */ messageType('docker.swarmkit.v1.NamedGenericResource', createNamedGenericResource, writeNamedGenericResource, readNamedGenericResource);
 
 export function createDiscreteGenericResource(init) {
   return { kind: '', value: 0, ...init };
@@ -4024,7 +4024,7 @@ export function readDiscreteGenericResource(r, end) {
   }
   return m;
 }
-export const DiscreteGenericResource = messageType('docker.swarmkit.v1.DiscreteGenericResource', createDiscreteGenericResource, writeDiscreteGenericResource, readDiscreteGenericResource);
+export const DiscreteGenericResource = /* @__PURE__ */ messageType('docker.swarmkit.v1.DiscreteGenericResource', createDiscreteGenericResource, writeDiscreteGenericResource, readDiscreteGenericResource);
 
 export function createGenericResource(init) {
   return { namedResourceSpec: undefined, discreteResourceSpec: undefined, ...init };
@@ -4053,7 +4053,7 @@ export function readGenericResource(r, end) {
   }
   return m;
 }
-export const GenericResource = messageType('docker.swarmkit.v1.GenericResource', createGenericResource, writeGenericResource, readGenericResource);
+export const GenericResource = /* @__PURE__ */ messageType('docker.swarmkit.v1.GenericResource', createGenericResource, writeGenericResource, readGenericResource);
 
 export function createResources(init) {
   return { nanoCpus: 0, memoryBytes: 0, generic: emptyList, ...init };
@@ -4087,7 +4087,7 @@ export function readResources(r, end) {
   }
   return m;
 }
-export const Resources = messageType('docker.swarmkit.v1.Resources', createResources, writeResources, readResources);
+export const Resources = /* @__PURE__ */ messageType('docker.swarmkit.v1.Resources', createResources, writeResources, readResources);
 
 export function createPlatform(init) {
   return { architecture: '', os: '', ...init };
@@ -4116,7 +4116,7 @@ export function readPlatform(r, end) {
   }
   return m;
 }
-export const Platform = messageType('docker.swarmkit.v1.Platform', createPlatform, writePlatform, readPlatform);
+export const Platform = /* @__PURE__ */ messageType('docker.swarmkit.v1.Platform', createPlatform, writePlatform, readPlatform);
 
 export function createPluginDescription(init) {
   return { type: '', name: '', ...init };
@@ -4145,7 +4145,7 @@ export function readPluginDescription(r, end) {
   }
   return m;
 }
-export const PluginDescription = messageType('docker.swarmkit.v1.PluginDescription', createPluginDescription, writePluginDescription, readPluginDescription);
+export const PluginDescription = /* @__PURE__ */ messageType('docker.swarmkit.v1.PluginDescription', createPluginDescription, writePluginDescription, readPluginDescription);
 
 export function createEngineDescription(init) {
   return { engineVersion: '', labels: emptyMap, plugins: emptyList, ...init };
@@ -4192,7 +4192,7 @@ export function readEngineDescription(r, end) {
   }
   return m;
 }
-export const EngineDescription = messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
+export const EngineDescription = /* @__PURE__ */ messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
   return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, volumes: emptyList, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, lackCodes: emptyList, unchecked: emptyList, unconfirmed: emptyList, packageManager: '', cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', runtimes: emptyList, hostNetworks: emptyList, floating: undefined, level: 0, ...init };
@@ -4346,7 +4346,7 @@ export function readNodeDescription(r, end) {
   }
   return m;
 }
-export const NodeDescription = messageType('docker.swarmkit.v1.NodeDescription', createNodeDescription, writeNodeDescription, readNodeDescription);
+export const NodeDescription = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeDescription', createNodeDescription, writeNodeDescription, readNodeDescription);
 
 export function createNodeRuntime(init) {
   return { name: '', isDefault: false, problem: '', runsWasm: false, ...init };
@@ -4385,7 +4385,7 @@ export function readNodeRuntime(r, end) {
   }
   return m;
 }
-export const NodeRuntime = messageType('docker.swarmkit.v1.NodeRuntime', createNodeRuntime, writeNodeRuntime, readNodeRuntime);
+export const NodeRuntime = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeRuntime', createNodeRuntime, writeNodeRuntime, readNodeRuntime);
 
 export function createVolumeSupport(init) {
   return { rsyncVersion: '', resticVersion: '', operationIds: emptyList, rsyncError: '', resticError: '', ...init };
@@ -4429,7 +4429,7 @@ export function readVolumeSupport(r, end) {
   }
   return m;
 }
-export const VolumeSupport = messageType('docker.swarmkit.v1.VolumeSupport', createVolumeSupport, writeVolumeSupport, readVolumeSupport);
+export const VolumeSupport = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeSupport', createVolumeSupport, writeVolumeSupport, readVolumeSupport);
 
 export function createEdgeSupport(init) {
   return { haproxyVersion: '', ...init };
@@ -4453,7 +4453,7 @@ export function readEdgeSupport(r, end) {
   }
   return m;
 }
-export const EdgeSupport = messageType('docker.swarmkit.v1.EdgeSupport', createEdgeSupport, writeEdgeSupport, readEdgeSupport);
+export const EdgeSupport = /* @__PURE__ */ messageType('docker.swarmkit.v1.EdgeSupport', createEdgeSupport, writeEdgeSupport, readEdgeSupport);
 
 export function createFloatingReport(init) {
   return { addresses: emptyList, source: '', canHold: false, isHolding: false, isUnfit: false, problem: '', isOutside: false, ...init };
@@ -4507,7 +4507,7 @@ export function readFloatingReport(r, end) {
   }
   return m;
 }
-export const FloatingReport = messageType('docker.swarmkit.v1.FloatingReport', createFloatingReport, writeFloatingReport, readFloatingReport);
+export const FloatingReport = /* @__PURE__ */ messageType('docker.swarmkit.v1.FloatingReport', createFloatingReport, writeFloatingReport, readFloatingReport);
 
 export function createNodeVolume(init) {
   return { name: '', driver: '', nodeBound: false, createdAt: undefined, hasOptions: false, optionsDigest: '', isDamaged: false, trackedId: '', generation: 0, setAside: '', createdMs: 0, discarded: undefined, stack: '', isUnwritten: false, ...init };
@@ -4596,7 +4596,7 @@ export function readNodeVolume(r, end) {
   }
   return m;
 }
-export const NodeVolume = messageType('docker.swarmkit.v1.NodeVolume', createNodeVolume, writeNodeVolume, readNodeVolume);
+export const NodeVolume = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeVolume', createNodeVolume, writeNodeVolume, readNodeVolume);
 
 export function createDiscardedVolume(init) {
   return { serviceName: '', path: '', setAsideAt: undefined, isCovered: false, serviceId: '', specVersion: 0, sizeBytes: 0, taskId: '', ...init };
@@ -4655,7 +4655,7 @@ export function readDiscardedVolume(r, end) {
   }
   return m;
 }
-export const DiscardedVolume = messageType('docker.swarmkit.v1.DiscardedVolume', createDiscardedVolume, writeDiscardedVolume, readDiscardedVolume);
+export const DiscardedVolume = /* @__PURE__ */ messageType('docker.swarmkit.v1.DiscardedVolume', createDiscardedVolume, writeDiscardedVolume, readDiscardedVolume);
 
 export function createNodeCondition(init) {
   return { type: '', summary: '', message: '', refusesTasks: false, ...init };
@@ -4694,7 +4694,7 @@ export function readNodeCondition(r, end) {
   }
   return m;
 }
-export const NodeCondition = messageType('docker.swarmkit.v1.NodeCondition', createNodeCondition, writeNodeCondition, readNodeCondition);
+export const NodeCondition = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeCondition', createNodeCondition, writeNodeCondition, readNodeCondition);
 
 export function createNodeFinding(init) {
   return { code: '', subject: '', peerId: '', ...init };
@@ -4728,7 +4728,7 @@ export function readNodeFinding(r, end) {
   }
   return m;
 }
-export const NodeFinding = messageType('docker.swarmkit.v1.NodeFinding', createNodeFinding, writeNodeFinding, readNodeFinding);
+export const NodeFinding = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeFinding', createNodeFinding, writeNodeFinding, readNodeFinding);
 
 export function createNodeTLSInfo(init) {
   return { trustRoot: emptyBytes, certIssuerSubject: emptyBytes, certIssuerPublicKey: emptyBytes, ...init };
@@ -4762,7 +4762,7 @@ export function readNodeTLSInfo(r, end) {
   }
   return m;
 }
-export const NodeTLSInfo = messageType('docker.swarmkit.v1.NodeTLSInfo', createNodeTLSInfo, writeNodeTLSInfo, readNodeTLSInfo);
+export const NodeTLSInfo = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeTLSInfo', createNodeTLSInfo, writeNodeTLSInfo, readNodeTLSInfo);
 
 export function createNodeCSIInfo(init) {
   return { pluginName: '', nodeId: '', maxVolumesPerNode: 0, accessibleTopology: undefined, ...init };
@@ -4801,7 +4801,7 @@ export function readNodeCSIInfo(r, end) {
   }
   return m;
 }
-export const NodeCSIInfo = messageType('docker.swarmkit.v1.NodeCSIInfo', createNodeCSIInfo, writeNodeCSIInfo, readNodeCSIInfo);
+export const NodeCSIInfo = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeCSIInfo', createNodeCSIInfo, writeNodeCSIInfo, readNodeCSIInfo);
 
 export function createRaftMemberStatus(init) {
   return { leader: false, reachability: 0, message: '', ...init };
@@ -4835,7 +4835,7 @@ export function readRaftMemberStatus(r, end) {
   }
   return m;
 }
-export const RaftMemberStatus = messageType('docker.swarmkit.v1.RaftMemberStatus', createRaftMemberStatus, writeRaftMemberStatus, readRaftMemberStatus);
+export const RaftMemberStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.RaftMemberStatus', createRaftMemberStatus, writeRaftMemberStatus, readRaftMemberStatus);
 
 export function createImage(init) {
   return { reference: '', ...init };
@@ -4859,7 +4859,7 @@ export function readImage(r, end) {
   }
   return m;
 }
-export const Image = messageType('docker.swarmkit.v1.Image', createImage, writeImage, readImage);
+export const Image = /* @__PURE__ */ messageType('docker.swarmkit.v1.Image', createImage, writeImage, readImage);
 
 export function createContainerStatus(init) {
   return { containerId: '', pid: 0, exitCode: 0, imageDigest: '', anonymousPaths: emptyList, listeners: undefined, isExitCodeUnknown: false, writtenPaths: emptyList, folderKinds: emptyMap, ...init };
@@ -4936,7 +4936,7 @@ export function readContainerStatus(r, end) {
   }
   return m;
 }
-export const ContainerStatus = messageType('docker.swarmkit.v1.ContainerStatus', createContainerStatus, writeContainerStatus, readContainerStatus);
+export const ContainerStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.ContainerStatus', createContainerStatus, writeContainerStatus, readContainerStatus);
 
 export function createListeners(init) {
   return { names: emptyList, clients: emptyList, ...init };
@@ -4965,7 +4965,7 @@ export function readListeners(r, end) {
   }
   return m;
 }
-export const Listeners = messageType('docker.swarmkit.v1.Listeners', createListeners, writeListeners, readListeners);
+export const Listeners = /* @__PURE__ */ messageType('docker.swarmkit.v1.Listeners', createListeners, writeListeners, readListeners);
 
 export function createPortStatus(init) {
   return { ports: emptyList, ...init };
@@ -4989,7 +4989,7 @@ export function readPortStatus(r, end) {
   }
   return m;
 }
-export const PortStatus = messageType('docker.swarmkit.v1.PortStatus', createPortStatus, writePortStatus, readPortStatus);
+export const PortStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.PortStatus', createPortStatus, writePortStatus, readPortStatus);
 
 export function createTaskStatus(init) {
   return { timestamp: undefined, state: 0, message: '', err: '', container: undefined, portStatus: undefined, appliedBy: '', appliedAt: undefined, ranFor: undefined, fullNetworkId: '', reason: undefined, ...init };
@@ -5063,7 +5063,7 @@ export function readTaskStatus(r, end) {
   }
   return m;
 }
-export const TaskStatus = messageType('docker.swarmkit.v1.TaskStatus', createTaskStatus, writeTaskStatus, readTaskStatus);
+export const TaskStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.TaskStatus', createTaskStatus, writeTaskStatus, readTaskStatus);
 
 export function createTaskReason(init) {
   return { code: '', service: '', oldTask: '', volume: '', nodeId: '', hostname: '', obstacle: '', ...init };
@@ -5117,7 +5117,7 @@ export function readTaskReason(r, end) {
   }
   return m;
 }
-export const TaskReason = messageType('docker.swarmkit.v1.TaskReason', createTaskReason, writeTaskReason, readTaskReason);
+export const TaskReason = /* @__PURE__ */ messageType('docker.swarmkit.v1.TaskReason', createTaskReason, writeTaskReason, readTaskReason);
 
 export function createNetworkAttachmentConfig(init) {
   return { target: '', aliases: emptyList, addresses: emptyList, driverAttachmentOpts: emptyMap, ...init };
@@ -5169,7 +5169,7 @@ export function readNetworkAttachmentConfig(r, end) {
   }
   return m;
 }
-export const NetworkAttachmentConfig = messageType('docker.swarmkit.v1.NetworkAttachmentConfig', createNetworkAttachmentConfig, writeNetworkAttachmentConfig, readNetworkAttachmentConfig);
+export const NetworkAttachmentConfig = /* @__PURE__ */ messageType('docker.swarmkit.v1.NetworkAttachmentConfig', createNetworkAttachmentConfig, writeNetworkAttachmentConfig, readNetworkAttachmentConfig);
 
 export function createIPAMConfig(init) {
   return { family: 0, subnet: '', range: '', gateway: '', reserved: emptyMap, ...init };
@@ -5226,7 +5226,7 @@ export function readIPAMConfig(r, end) {
   }
   return m;
 }
-export const IPAMConfig = messageType('docker.swarmkit.v1.IPAMConfig', createIPAMConfig, writeIPAMConfig, readIPAMConfig);
+export const IPAMConfig = /* @__PURE__ */ messageType('docker.swarmkit.v1.IPAMConfig', createIPAMConfig, writeIPAMConfig, readIPAMConfig);
 
 export function createPortConfig(init) {
   return { name: '', protocol: 0, targetPort: 0, publishedPort: 0, publishMode: 0, hostIp: '', ...init };
@@ -5275,7 +5275,7 @@ export function readPortConfig(r, end) {
   }
   return m;
 }
-export const PortConfig = messageType('docker.swarmkit.v1.PortConfig', createPortConfig, writePortConfig, readPortConfig);
+export const PortConfig = /* @__PURE__ */ messageType('docker.swarmkit.v1.PortConfig', createPortConfig, writePortConfig, readPortConfig);
 
 export function createDriver(init) {
   return { name: '', options: emptyMap, ...init };
@@ -5317,7 +5317,7 @@ export function readDriver(r, end) {
   }
   return m;
 }
-export const Driver = messageType('docker.swarmkit.v1.Driver', createDriver, writeDriver, readDriver);
+export const Driver = /* @__PURE__ */ messageType('docker.swarmkit.v1.Driver', createDriver, writeDriver, readDriver);
 
 export function createIPAMOptions(init) {
   return { driver: undefined, configs: emptyList, ...init };
@@ -5346,7 +5346,7 @@ export function readIPAMOptions(r, end) {
   }
   return m;
 }
-export const IPAMOptions = messageType('docker.swarmkit.v1.IPAMOptions', createIPAMOptions, writeIPAMOptions, readIPAMOptions);
+export const IPAMOptions = /* @__PURE__ */ messageType('docker.swarmkit.v1.IPAMOptions', createIPAMOptions, writeIPAMOptions, readIPAMOptions);
 
 export function createPeer(init) {
   return { nodeId: '', addr: '', ...init };
@@ -5375,7 +5375,7 @@ export function readPeer(r, end) {
   }
   return m;
 }
-export const Peer = messageType('docker.swarmkit.v1.Peer', createPeer, writePeer, readPeer);
+export const Peer = /* @__PURE__ */ messageType('docker.swarmkit.v1.Peer', createPeer, writePeer, readPeer);
 
 export function createIssuanceStatus(init) {
   return { state: 0, err: '', ...init };
@@ -5404,7 +5404,7 @@ export function readIssuanceStatus(r, end) {
   }
   return m;
 }
-export const IssuanceStatus = messageType('docker.swarmkit.v1.IssuanceStatus', createIssuanceStatus, writeIssuanceStatus, readIssuanceStatus);
+export const IssuanceStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.IssuanceStatus', createIssuanceStatus, writeIssuanceStatus, readIssuanceStatus);
 
 export function createExternalCA(init) {
   return { protocol: 0, url: '', options: emptyMap, caCert: emptyBytes, ...init };
@@ -5456,7 +5456,7 @@ export function readExternalCA(r, end) {
   }
   return m;
 }
-export const ExternalCA = messageType('docker.swarmkit.v1.ExternalCA', createExternalCA, writeExternalCA, readExternalCA);
+export const ExternalCA = /* @__PURE__ */ messageType('docker.swarmkit.v1.ExternalCA', createExternalCA, writeExternalCA, readExternalCA);
 
 export function createSpreadOver(init) {
   return { spreadDescriptor: '', ...init };
@@ -5480,7 +5480,7 @@ export function readSpreadOver(r, end) {
   }
   return m;
 }
-export const SpreadOver = messageType('docker.swarmkit.v1.SpreadOver', createSpreadOver, writeSpreadOver, readSpreadOver);
+export const SpreadOver = /* @__PURE__ */ messageType('docker.swarmkit.v1.SpreadOver', createSpreadOver, writeSpreadOver, readSpreadOver);
 
 export function createPlacementPreference(init) {
   return { spread: undefined, ...init };
@@ -5504,7 +5504,7 @@ export function readPlacementPreference(r, end) {
   }
   return m;
 }
-export const PlacementPreference = messageType('docker.swarmkit.v1.PlacementPreference', createPlacementPreference, writePlacementPreference, readPlacementPreference);
+export const PlacementPreference = /* @__PURE__ */ messageType('docker.swarmkit.v1.PlacementPreference', createPlacementPreference, writePlacementPreference, readPlacementPreference);
 
 export function createJoinTokens(init) {
   return { worker: '', manager: '', ...init };
@@ -5533,7 +5533,7 @@ export function readJoinTokens(r, end) {
   }
   return m;
 }
-export const JoinTokens = messageType('docker.swarmkit.v1.JoinTokens', createJoinTokens, writeJoinTokens, readJoinTokens);
+export const JoinTokens = /* @__PURE__ */ messageType('docker.swarmkit.v1.JoinTokens', createJoinTokens, writeJoinTokens, readJoinTokens);
 
 export function createCertificate(init) {
   return { role: 0, csr: emptyBytes, status: undefined, certificate: emptyBytes, cn: '', ...init };
@@ -5577,7 +5577,7 @@ export function readCertificate(r, end) {
   }
   return m;
 }
-export const Certificate = messageType('docker.swarmkit.v1.Certificate', createCertificate, writeCertificate, readCertificate);
+export const Certificate = /* @__PURE__ */ messageType('docker.swarmkit.v1.Certificate', createCertificate, writeCertificate, readCertificate);
 
 export function createEncryptionKey(init) {
   return { subsystem: '', algorithm: 0, key: emptyBytes, lamportTime: 0, ...init };
@@ -5616,7 +5616,7 @@ export function readEncryptionKey(r, end) {
   }
   return m;
 }
-export const EncryptionKey = messageType('docker.swarmkit.v1.EncryptionKey', createEncryptionKey, writeEncryptionKey, readEncryptionKey);
+export const EncryptionKey = /* @__PURE__ */ messageType('docker.swarmkit.v1.EncryptionKey', createEncryptionKey, writeEncryptionKey, readEncryptionKey);
 
 export function createFileTarget(init) {
   return { name: '', uid: '', gid: '', mode: 0, ...init };
@@ -5655,7 +5655,7 @@ export function readFileTarget(r, end) {
   }
   return m;
 }
-export const FileTarget = messageType('docker.swarmkit.v1.FileTarget', createFileTarget, writeFileTarget, readFileTarget);
+export const FileTarget = /* @__PURE__ */ messageType('docker.swarmkit.v1.FileTarget', createFileTarget, writeFileTarget, readFileTarget);
 
 export function createMaybeEncryptedRecord(init) {
   return { algorithm: 0, data: emptyBytes, nonce: emptyBytes, ...init };
@@ -5689,7 +5689,7 @@ export function readMaybeEncryptedRecord(r, end) {
   }
   return m;
 }
-export const MaybeEncryptedRecord = messageType('docker.swarmkit.v1.MaybeEncryptedRecord', createMaybeEncryptedRecord, writeMaybeEncryptedRecord, readMaybeEncryptedRecord);
+export const MaybeEncryptedRecord = /* @__PURE__ */ messageType('docker.swarmkit.v1.MaybeEncryptedRecord', createMaybeEncryptedRecord, writeMaybeEncryptedRecord, readMaybeEncryptedRecord);
 
 export function createRootRotation(init) {
   return { caCert: emptyBytes, caKey: emptyBytes, crossSignedCaCert: emptyBytes, ...init };
@@ -5723,7 +5723,7 @@ export function readRootRotation(r, end) {
   }
   return m;
 }
-export const RootRotation = messageType('docker.swarmkit.v1.RootRotation', createRootRotation, writeRootRotation, readRootRotation);
+export const RootRotation = /* @__PURE__ */ messageType('docker.swarmkit.v1.RootRotation', createRootRotation, writeRootRotation, readRootRotation);
 
 export function createVolumeAccessMode(init) {
   return { scope: 0, sharing: 0, block: undefined, mount: undefined, ...init };
@@ -5762,7 +5762,7 @@ export function readVolumeAccessMode(r, end) {
   }
   return m;
 }
-export const VolumeAccessMode = messageType('docker.swarmkit.v1.VolumeAccessMode', createVolumeAccessMode, writeVolumeAccessMode, readVolumeAccessMode);
+export const VolumeAccessMode = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeAccessMode', createVolumeAccessMode, writeVolumeAccessMode, readVolumeAccessMode);
 
 export function createVolumeAccessModeMountVolume(init) {
   return { fsType: '', mountFlags: emptyList, ...init };
@@ -5791,7 +5791,7 @@ export function readVolumeAccessModeMountVolume(r, end) {
   }
   return m;
 }
-export const VolumeAccessModeMountVolume = messageType('docker.swarmkit.v1.VolumeAccessMode.MountVolume', createVolumeAccessModeMountVolume, writeVolumeAccessModeMountVolume, readVolumeAccessModeMountVolume);
+export const VolumeAccessModeMountVolume = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeAccessMode.MountVolume', createVolumeAccessModeMountVolume, writeVolumeAccessModeMountVolume, readVolumeAccessModeMountVolume);
 
 export function createVolumeSecret(init) {
   return { key: '', secret: '', ...init };
@@ -5820,7 +5820,7 @@ export function readVolumeSecret(r, end) {
   }
   return m;
 }
-export const VolumeSecret = messageType('docker.swarmkit.v1.VolumeSecret', createVolumeSecret, writeVolumeSecret, readVolumeSecret);
+export const VolumeSecret = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeSecret', createVolumeSecret, writeVolumeSecret, readVolumeSecret);
 
 export function createTopology(init) {
   return { segments: emptyMap, ...init };
@@ -5857,7 +5857,7 @@ export function readTopology(r, end) {
   }
   return m;
 }
-export const Topology = messageType('docker.swarmkit.v1.Topology', createTopology, writeTopology, readTopology);
+export const Topology = /* @__PURE__ */ messageType('docker.swarmkit.v1.Topology', createTopology, writeTopology, readTopology);
 
 export function createVolumeCapability(init) {
   return { block: undefined, mount: undefined, accessMode: undefined, ...init };
@@ -5891,7 +5891,7 @@ export function readVolumeCapability(r, end) {
   }
   return m;
 }
-export const VolumeCapability = messageType('docker.swarmkit.v1.VolumeCapability', createVolumeCapability, writeVolumeCapability, readVolumeCapability);
+export const VolumeCapability = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeCapability', createVolumeCapability, writeVolumeCapability, readVolumeCapability);
 
 export function createVolumeCapabilityMountVolume(init) {
   return { fsType: '', mountFlags: emptyList, ...init };
@@ -5920,7 +5920,7 @@ export function readVolumeCapabilityMountVolume(r, end) {
   }
   return m;
 }
-export const VolumeCapabilityMountVolume = messageType('docker.swarmkit.v1.VolumeCapability.MountVolume', createVolumeCapabilityMountVolume, writeVolumeCapabilityMountVolume, readVolumeCapabilityMountVolume);
+export const VolumeCapabilityMountVolume = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeCapability.MountVolume', createVolumeCapabilityMountVolume, writeVolumeCapabilityMountVolume, readVolumeCapabilityMountVolume);
 
 export function createVolumeCapabilityAccessMode(init) {
   return { mode: 0, ...init };
@@ -5944,7 +5944,7 @@ export function readVolumeCapabilityAccessMode(r, end) {
   }
   return m;
 }
-export const VolumeCapabilityAccessMode = messageType('docker.swarmkit.v1.VolumeCapability.AccessMode', createVolumeCapabilityAccessMode, writeVolumeCapabilityAccessMode, readVolumeCapabilityAccessMode);
+export const VolumeCapabilityAccessMode = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeCapability.AccessMode', createVolumeCapabilityAccessMode, writeVolumeCapabilityAccessMode, readVolumeCapabilityAccessMode);
 
 export function createBlockVolume(init) {
   return { ...init };
@@ -5963,7 +5963,7 @@ export function readBlockVolume(r, end) {
   }
   return m;
 }
-export const BlockVolume = messageType('docker.swarmkit.v1.BlockVolume', createBlockVolume, writeBlockVolume, readBlockVolume);
+export const BlockVolume = /* @__PURE__ */ messageType('docker.swarmkit.v1.BlockVolume', createBlockVolume, writeBlockVolume, readBlockVolume);
 
 export function createRuntimeTarget(init) {
   return { ...init };
@@ -5982,7 +5982,7 @@ export function readRuntimeTarget(r, end) {
   }
   return m;
 }
-export const RuntimeTarget = messageType('docker.swarmkit.v1.RuntimeTarget', createRuntimeTarget, writeRuntimeTarget, readRuntimeTarget);
+export const RuntimeTarget = /* @__PURE__ */ messageType('docker.swarmkit.v1.RuntimeTarget', createRuntimeTarget, writeRuntimeTarget, readRuntimeTarget);
 
 export function createNodeSpec(init) {
   return { annotations: undefined, desiredRole: 0, membership: 0, availability: 0, ...init };
@@ -6021,7 +6021,7 @@ export function readNodeSpec(r, end) {
   }
   return m;
 }
-export const NodeSpec = messageType('docker.swarmkit.v1.NodeSpec', createNodeSpec, writeNodeSpec, readNodeSpec);
+export const NodeSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeSpec', createNodeSpec, writeNodeSpec, readNodeSpec);
 
 export function createServiceSpec(init) {
   return { annotations: undefined, task: undefined, replicated: undefined, global: undefined, update: undefined, networks: emptyList, endpoint: undefined, rollback: undefined, replicatedJob: undefined, globalJob: undefined, ...init };
@@ -6090,7 +6090,7 @@ export function readServiceSpec(r, end) {
   }
   return m;
 }
-export const ServiceSpec = messageType('docker.swarmkit.v1.ServiceSpec', createServiceSpec, writeServiceSpec, readServiceSpec);
+export const ServiceSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.ServiceSpec', createServiceSpec, writeServiceSpec, readServiceSpec);
 
 export function createTaskSpec(init) {
   return { container: undefined, resources: undefined, restart: undefined, placement: undefined, logDriver: undefined, networks: emptyList, attachment: undefined, forceUpdate: 0, generic: undefined, resourceReferences: emptyList, ...init };
@@ -6159,7 +6159,7 @@ export function readTaskSpec(r, end) {
   }
   return m;
 }
-export const TaskSpec = messageType('docker.swarmkit.v1.TaskSpec', createTaskSpec, writeTaskSpec, readTaskSpec);
+export const TaskSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.TaskSpec', createTaskSpec, writeTaskSpec, readTaskSpec);
 
 export function createGenericRuntimeSpec(init) {
   return { kind: '', payload: undefined, ...init };
@@ -6188,7 +6188,7 @@ export function readGenericRuntimeSpec(r, end) {
   }
   return m;
 }
-export const GenericRuntimeSpec = messageType('docker.swarmkit.v1.GenericRuntimeSpec', createGenericRuntimeSpec, writeGenericRuntimeSpec, readGenericRuntimeSpec);
+export const GenericRuntimeSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.GenericRuntimeSpec', createGenericRuntimeSpec, writeGenericRuntimeSpec, readGenericRuntimeSpec);
 
 export function createNetworkAttachmentSpec(init) {
   return { containerId: '', ...init };
@@ -6212,7 +6212,7 @@ export function readNetworkAttachmentSpec(r, end) {
   }
   return m;
 }
-export const NetworkAttachmentSpec = messageType('docker.swarmkit.v1.NetworkAttachmentSpec', createNetworkAttachmentSpec, writeNetworkAttachmentSpec, readNetworkAttachmentSpec);
+export const NetworkAttachmentSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.NetworkAttachmentSpec', createNetworkAttachmentSpec, writeNetworkAttachmentSpec, readNetworkAttachmentSpec);
 
 export function createContainerSpec(init) {
   return { image: '', labels: emptyMap, command: emptyList, args: emptyList, env: emptyList, dir: '', user: '', mounts: emptyList, stopGracePeriod: undefined, pullOptions: undefined, groups: emptyList, secrets: emptyList, tty: false, hostname: '', dnsConfig: undefined, healthcheck: undefined, hosts: emptyList, openStdin: false, readOnly: false, stopSignal: '', configs: emptyList, privileges: undefined, init: undefined, isolation: 0, pidsLimit: 0, sysctls: emptyMap, capabilityAdd: emptyList, capabilityDrop: emptyList, ulimits: emptyList, oomScoreAdj: 0, ...init };
@@ -6407,7 +6407,7 @@ export function readContainerSpec(r, end) {
   }
   return m;
 }
-export const ContainerSpec = messageType('docker.swarmkit.v1.ContainerSpec', createContainerSpec, writeContainerSpec, readContainerSpec);
+export const ContainerSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.ContainerSpec', createContainerSpec, writeContainerSpec, readContainerSpec);
 
 export function createContainerSpecPullOptions(init) {
   return { registryAuth: '', ...init };
@@ -6431,7 +6431,7 @@ export function readContainerSpecPullOptions(r, end) {
   }
   return m;
 }
-export const ContainerSpecPullOptions = messageType('docker.swarmkit.v1.ContainerSpec.PullOptions', createContainerSpecPullOptions, writeContainerSpecPullOptions, readContainerSpecPullOptions);
+export const ContainerSpecPullOptions = /* @__PURE__ */ messageType('docker.swarmkit.v1.ContainerSpec.PullOptions', createContainerSpecPullOptions, writeContainerSpecPullOptions, readContainerSpecPullOptions);
 
 export function createContainerSpecDNSConfig(init) {
   return { nameservers: emptyList, search: emptyList, options: emptyList, ...init };
@@ -6465,7 +6465,7 @@ export function readContainerSpecDNSConfig(r, end) {
   }
   return m;
 }
-export const ContainerSpecDNSConfig = messageType('docker.swarmkit.v1.ContainerSpec.DNSConfig', createContainerSpecDNSConfig, writeContainerSpecDNSConfig, readContainerSpecDNSConfig);
+export const ContainerSpecDNSConfig = /* @__PURE__ */ messageType('docker.swarmkit.v1.ContainerSpec.DNSConfig', createContainerSpecDNSConfig, writeContainerSpecDNSConfig, readContainerSpecDNSConfig);
 
 export function createContainerSpecUlimit(init) {
   return { name: '', soft: 0, hard: 0, ...init };
@@ -6499,7 +6499,7 @@ export function readContainerSpecUlimit(r, end) {
   }
   return m;
 }
-export const ContainerSpecUlimit = messageType('docker.swarmkit.v1.ContainerSpec.Ulimit', createContainerSpecUlimit, writeContainerSpecUlimit, readContainerSpecUlimit);
+export const ContainerSpecUlimit = /* @__PURE__ */ messageType('docker.swarmkit.v1.ContainerSpec.Ulimit', createContainerSpecUlimit, writeContainerSpecUlimit, readContainerSpecUlimit);
 
 export function createEndpointSpec(init) {
   return { mode: 0, ports: emptyList, ...init };
@@ -6528,7 +6528,7 @@ export function readEndpointSpec(r, end) {
   }
   return m;
 }
-export const EndpointSpec = messageType('docker.swarmkit.v1.EndpointSpec', createEndpointSpec, writeEndpointSpec, readEndpointSpec);
+export const EndpointSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.EndpointSpec', createEndpointSpec, writeEndpointSpec, readEndpointSpec);
 
 export function createNetworkSpec(init) {
   return { annotations: undefined, driverConfig: undefined, ipv6Enabled: false, internal: false, ipam: undefined, attachable: false, ingress: false, network: undefined, ...init };
@@ -6587,7 +6587,7 @@ export function readNetworkSpec(r, end) {
   }
   return m;
 }
-export const NetworkSpec = messageType('docker.swarmkit.v1.NetworkSpec', createNetworkSpec, writeNetworkSpec, readNetworkSpec);
+export const NetworkSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.NetworkSpec', createNetworkSpec, writeNetworkSpec, readNetworkSpec);
 
 export function createSecretSpec(init) {
   return { annotations: undefined, data: emptyBytes, templating: undefined, driver: undefined, ...init };
@@ -6626,7 +6626,7 @@ export function readSecretSpec(r, end) {
   }
   return m;
 }
-export const SecretSpec = messageType('docker.swarmkit.v1.SecretSpec', createSecretSpec, writeSecretSpec, readSecretSpec);
+export const SecretSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.SecretSpec', createSecretSpec, writeSecretSpec, readSecretSpec);
 
 export function createConfigSpec(init) {
   return { annotations: undefined, data: emptyBytes, templating: undefined, ...init };
@@ -6660,7 +6660,7 @@ export function readConfigSpec(r, end) {
   }
   return m;
 }
-export const ConfigSpec = messageType('docker.swarmkit.v1.ConfigSpec', createConfigSpec, writeConfigSpec, readConfigSpec);
+export const ConfigSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.ConfigSpec', createConfigSpec, writeConfigSpec, readConfigSpec);
 
 export function createVolumeSpec(init) {
   return { annotations: undefined, group: '', driver: undefined, accessMode: undefined, secrets: emptyList, accessibilityRequirements: undefined, capacityRange: undefined, availability: 0, ...init };
@@ -6719,7 +6719,7 @@ export function readVolumeSpec(r, end) {
   }
   return m;
 }
-export const VolumeSpec = messageType('docker.swarmkit.v1.VolumeSpec', createVolumeSpec, writeVolumeSpec, readVolumeSpec);
+export const VolumeSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeSpec', createVolumeSpec, writeVolumeSpec, readVolumeSpec);
 
 export function createReplicatedService(init) {
   return { replicas: 0, ...init };
@@ -6743,7 +6743,7 @@ export function readReplicatedService(r, end) {
   }
   return m;
 }
-export const ReplicatedService = messageType('docker.swarmkit.v1.ReplicatedService', createReplicatedService, writeReplicatedService, readReplicatedService);
+export const ReplicatedService = /* @__PURE__ */ messageType('docker.swarmkit.v1.ReplicatedService', createReplicatedService, writeReplicatedService, readReplicatedService);
 
 export function createReplicatedJob(init) {
   return { maxConcurrent: 0, totalCompletions: 0, ...init };
@@ -6772,7 +6772,7 @@ export function readReplicatedJob(r, end) {
   }
   return m;
 }
-export const ReplicatedJob = messageType('docker.swarmkit.v1.ReplicatedJob', createReplicatedJob, writeReplicatedJob, readReplicatedJob);
+export const ReplicatedJob = /* @__PURE__ */ messageType('docker.swarmkit.v1.ReplicatedJob', createReplicatedJob, writeReplicatedJob, readReplicatedJob);
 
 export function createResourceReference(init) {
   return { resourceId: '', resourceType: 0, ...init };
@@ -6801,7 +6801,7 @@ export function readResourceReference(r, end) {
   }
   return m;
 }
-export const ResourceReference = messageType('docker.swarmkit.v1.ResourceReference', createResourceReference, writeResourceReference, readResourceReference);
+export const ResourceReference = /* @__PURE__ */ messageType('docker.swarmkit.v1.ResourceReference', createResourceReference, writeResourceReference, readResourceReference);
 
 export function createResourceRequirements(init) {
   return { limits: undefined, reservations: undefined, swapBytes: undefined, memorySwappiness: undefined, ...init };
@@ -6840,7 +6840,7 @@ export function readResourceRequirements(r, end) {
   }
   return m;
 }
-export const ResourceRequirements = messageType('docker.swarmkit.v1.ResourceRequirements', createResourceRequirements, writeResourceRequirements, readResourceRequirements);
+export const ResourceRequirements = /* @__PURE__ */ messageType('docker.swarmkit.v1.ResourceRequirements', createResourceRequirements, writeResourceRequirements, readResourceRequirements);
 
 export function createMount(init) {
   return { type: 0, source: '', target: '', readonly: false, bindOptions: undefined, volumeOptions: undefined, tmpfsOptions: undefined, consistency: 0, imageOptions: undefined, ...init };
@@ -6904,7 +6904,7 @@ export function readMount(r, end) {
   }
   return m;
 }
-export const Mount = messageType('docker.swarmkit.v1.Mount', createMount, writeMount, readMount);
+export const Mount = /* @__PURE__ */ messageType('docker.swarmkit.v1.Mount', createMount, writeMount, readMount);
 
 export function createMountBindOptions(init) {
   return { propagation: 0, nonrecursive: false, createmountpoint: false, readonlynonrecursive: false, readonlyforcerecursive: false, ...init };
@@ -6948,7 +6948,7 @@ export function readMountBindOptions(r, end) {
   }
   return m;
 }
-export const MountBindOptions = messageType('docker.swarmkit.v1.Mount.BindOptions', createMountBindOptions, writeMountBindOptions, readMountBindOptions);
+export const MountBindOptions = /* @__PURE__ */ messageType('docker.swarmkit.v1.Mount.BindOptions', createMountBindOptions, writeMountBindOptions, readMountBindOptions);
 
 export function createMountVolumeOptions(init) {
   return { nocopy: false, labels: emptyMap, driverConfig: undefined, subpath: '', ...init };
@@ -7000,7 +7000,7 @@ export function readMountVolumeOptions(r, end) {
   }
   return m;
 }
-export const MountVolumeOptions = messageType('docker.swarmkit.v1.Mount.VolumeOptions', createMountVolumeOptions, writeMountVolumeOptions, readMountVolumeOptions);
+export const MountVolumeOptions = /* @__PURE__ */ messageType('docker.swarmkit.v1.Mount.VolumeOptions', createMountVolumeOptions, writeMountVolumeOptions, readMountVolumeOptions);
 
 export function createMountTmpfsOptions(init) {
   return { sizeBytes: 0, mode: 0, options: '', ...init };
@@ -7034,7 +7034,7 @@ export function readMountTmpfsOptions(r, end) {
   }
   return m;
 }
-export const MountTmpfsOptions = messageType('docker.swarmkit.v1.Mount.TmpfsOptions', createMountTmpfsOptions, writeMountTmpfsOptions, readMountTmpfsOptions);
+export const MountTmpfsOptions = /* @__PURE__ */ messageType('docker.swarmkit.v1.Mount.TmpfsOptions', createMountTmpfsOptions, writeMountTmpfsOptions, readMountTmpfsOptions);
 
 export function createMountImageOptions(init) {
   return { subpath: '', ...init };
@@ -7058,7 +7058,7 @@ export function readMountImageOptions(r, end) {
   }
   return m;
 }
-export const MountImageOptions = messageType('docker.swarmkit.v1.Mount.ImageOptions', createMountImageOptions, writeMountImageOptions, readMountImageOptions);
+export const MountImageOptions = /* @__PURE__ */ messageType('docker.swarmkit.v1.Mount.ImageOptions', createMountImageOptions, writeMountImageOptions, readMountImageOptions);
 
 export function createRestartPolicy(init) {
   return { condition: 0, delay: undefined, maxAttempts: 0, window: undefined, ...init };
@@ -7097,7 +7097,7 @@ export function readRestartPolicy(r, end) {
   }
   return m;
 }
-export const RestartPolicy = messageType('docker.swarmkit.v1.RestartPolicy', createRestartPolicy, writeRestartPolicy, readRestartPolicy);
+export const RestartPolicy = /* @__PURE__ */ messageType('docker.swarmkit.v1.RestartPolicy', createRestartPolicy, writeRestartPolicy, readRestartPolicy);
 
 export function createUpdateConfig(init) {
   return { parallelism: 0, delay: undefined, failureAction: 0, monitor: undefined, maxFailureRatio: 0, order: 0, isOrderOpen: false, ...init };
@@ -7151,7 +7151,7 @@ export function readUpdateConfig(r, end) {
   }
   return m;
 }
-export const UpdateConfig = messageType('docker.swarmkit.v1.UpdateConfig', createUpdateConfig, writeUpdateConfig, readUpdateConfig);
+export const UpdateConfig = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateConfig', createUpdateConfig, writeUpdateConfig, readUpdateConfig);
 
 export function createPlacement(init) {
   return { constraints: emptyList, preferences: emptyList, platforms: emptyList, maxReplicas: 0, ...init };
@@ -7190,7 +7190,7 @@ export function readPlacement(r, end) {
   }
   return m;
 }
-export const Placement = messageType('docker.swarmkit.v1.Placement', createPlacement, writePlacement, readPlacement);
+export const Placement = /* @__PURE__ */ messageType('docker.swarmkit.v1.Placement', createPlacement, writePlacement, readPlacement);
 
 export function createSecretReference(init) {
   return { secretId: '', secretName: '', file: undefined, ...init };
@@ -7224,7 +7224,7 @@ export function readSecretReference(r, end) {
   }
   return m;
 }
-export const SecretReference = messageType('docker.swarmkit.v1.SecretReference', createSecretReference, writeSecretReference, readSecretReference);
+export const SecretReference = /* @__PURE__ */ messageType('docker.swarmkit.v1.SecretReference', createSecretReference, writeSecretReference, readSecretReference);
 
 export function createConfigReference(init) {
   return { configId: '', configName: '', file: undefined, runtime: undefined, ...init };
@@ -7263,7 +7263,7 @@ export function readConfigReference(r, end) {
   }
   return m;
 }
-export const ConfigReference = messageType('docker.swarmkit.v1.ConfigReference', createConfigReference, writeConfigReference, readConfigReference);
+export const ConfigReference = /* @__PURE__ */ messageType('docker.swarmkit.v1.ConfigReference', createConfigReference, writeConfigReference, readConfigReference);
 
 export function createHealthConfig(init) {
   return { test: emptyList, interval: undefined, timeout: undefined, retries: 0, startPeriod: undefined, startInterval: undefined, ...init };
@@ -7312,7 +7312,7 @@ export function readHealthConfig(r, end) {
   }
   return m;
 }
-export const HealthConfig = messageType('docker.swarmkit.v1.HealthConfig', createHealthConfig, writeHealthConfig, readHealthConfig);
+export const HealthConfig = /* @__PURE__ */ messageType('docker.swarmkit.v1.HealthConfig', createHealthConfig, writeHealthConfig, readHealthConfig);
 
 export function createPrivileges(init) {
   return { credentialSpec: undefined, selinuxContext: undefined, seccomp: undefined, apparmor: undefined, noNewPrivileges: false, ...init };
@@ -7356,7 +7356,7 @@ export function readPrivileges(r, end) {
   }
   return m;
 }
-export const Privileges = messageType('docker.swarmkit.v1.Privileges', createPrivileges, writePrivileges, readPrivileges);
+export const Privileges = /* @__PURE__ */ messageType('docker.swarmkit.v1.Privileges', createPrivileges, writePrivileges, readPrivileges);
 
 export function createPrivilegesCredentialSpec(init) {
   return { file: undefined, registry: undefined, config: undefined, ...init };
@@ -7390,7 +7390,7 @@ export function readPrivilegesCredentialSpec(r, end) {
   }
   return m;
 }
-export const PrivilegesCredentialSpec = messageType('docker.swarmkit.v1.Privileges.CredentialSpec', createPrivilegesCredentialSpec, writePrivilegesCredentialSpec, readPrivilegesCredentialSpec);
+export const PrivilegesCredentialSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.Privileges.CredentialSpec', createPrivilegesCredentialSpec, writePrivilegesCredentialSpec, readPrivilegesCredentialSpec);
 
 export function createPrivilegesSELinuxContext(init) {
   return { disable: false, user: '', role: '', type: '', level: '', ...init };
@@ -7434,7 +7434,7 @@ export function readPrivilegesSELinuxContext(r, end) {
   }
   return m;
 }
-export const PrivilegesSELinuxContext = messageType('docker.swarmkit.v1.Privileges.SELinuxContext', createPrivilegesSELinuxContext, writePrivilegesSELinuxContext, readPrivilegesSELinuxContext);
+export const PrivilegesSELinuxContext = /* @__PURE__ */ messageType('docker.swarmkit.v1.Privileges.SELinuxContext', createPrivilegesSELinuxContext, writePrivilegesSELinuxContext, readPrivilegesSELinuxContext);
 
 export function createPrivilegesSeccompOpts(init) {
   return { mode: 0, profile: emptyBytes, ...init };
@@ -7463,7 +7463,7 @@ export function readPrivilegesSeccompOpts(r, end) {
   }
   return m;
 }
-export const PrivilegesSeccompOpts = messageType('docker.swarmkit.v1.Privileges.SeccompOpts', createPrivilegesSeccompOpts, writePrivilegesSeccompOpts, readPrivilegesSeccompOpts);
+export const PrivilegesSeccompOpts = /* @__PURE__ */ messageType('docker.swarmkit.v1.Privileges.SeccompOpts', createPrivilegesSeccompOpts, writePrivilegesSeccompOpts, readPrivilegesSeccompOpts);
 
 export function createPrivilegesAppArmorOpts(init) {
   return { mode: 0, ...init };
@@ -7487,7 +7487,7 @@ export function readPrivilegesAppArmorOpts(r, end) {
   }
   return m;
 }
-export const PrivilegesAppArmorOpts = messageType('docker.swarmkit.v1.Privileges.AppArmorOpts', createPrivilegesAppArmorOpts, writePrivilegesAppArmorOpts, readPrivilegesAppArmorOpts);
+export const PrivilegesAppArmorOpts = /* @__PURE__ */ messageType('docker.swarmkit.v1.Privileges.AppArmorOpts', createPrivilegesAppArmorOpts, writePrivilegesAppArmorOpts, readPrivilegesAppArmorOpts);
 
 export function createCapacityRange(init) {
   return { requiredBytes: 0, limitBytes: 0, ...init };
@@ -7516,7 +7516,7 @@ export function readCapacityRange(r, end) {
   }
   return m;
 }
-export const CapacityRange = messageType('docker.swarmkit.v1.CapacityRange', createCapacityRange, writeCapacityRange, readCapacityRange);
+export const CapacityRange = /* @__PURE__ */ messageType('docker.swarmkit.v1.CapacityRange', createCapacityRange, writeCapacityRange, readCapacityRange);
 
 export function createTopologyRequirement(init) {
   return { requisite: emptyList, preferred: emptyList, ...init };
@@ -7545,7 +7545,7 @@ export function readTopologyRequirement(r, end) {
   }
   return m;
 }
-export const TopologyRequirement = messageType('docker.swarmkit.v1.TopologyRequirement', createTopologyRequirement, writeTopologyRequirement, readTopologyRequirement);
+export const TopologyRequirement = /* @__PURE__ */ messageType('docker.swarmkit.v1.TopologyRequirement', createTopologyRequirement, writeTopologyRequirement, readTopologyRequirement);
 
 export function createSelectBySlot(init) {
   return { serviceId: '', slot: 0, ...init };
@@ -7574,7 +7574,7 @@ export function readSelectBySlot(r, end) {
   }
   return m;
 }
-export const SelectBySlot = messageType('docker.swarmkit.v1.SelectBySlot', createSelectBySlot, writeSelectBySlot, readSelectBySlot);
+export const SelectBySlot = /* @__PURE__ */ messageType('docker.swarmkit.v1.SelectBySlot', createSelectBySlot, writeSelectBySlot, readSelectBySlot);
 
 export function createSelectByCustom(init) {
   return { kind: '', index: '', value: '', ...init };
@@ -7608,7 +7608,7 @@ export function readSelectByCustom(r, end) {
   }
   return m;
 }
-export const SelectByCustom = messageType('docker.swarmkit.v1.SelectByCustom', createSelectByCustom, writeSelectByCustom, readSelectByCustom);
+export const SelectByCustom = /* @__PURE__ */ messageType('docker.swarmkit.v1.SelectByCustom', createSelectByCustom, writeSelectByCustom, readSelectByCustom);
 
 export function createSelectBy(init) {
   return { id: undefined, idPrefix: undefined, name: undefined, namePrefix: undefined, custom: undefined, customPrefix: undefined, serviceId: undefined, nodeId: undefined, slot: undefined, desiredState: undefined, role: undefined, membership: undefined, referencedNetworkId: undefined, referencedSecretId: undefined, kind: undefined, referencedConfigId: undefined, ...init };
@@ -7707,7 +7707,7 @@ export function readSelectBy(r, end) {
   }
   return m;
 }
-export const SelectBy = messageType('docker.swarmkit.v1.SelectBy', createSelectBy, writeSelectBy, readSelectBy);
+export const SelectBy = /* @__PURE__ */ messageType('docker.swarmkit.v1.SelectBy', createSelectBy, writeSelectBy, readSelectBy);
 
 export function createGlobalJob(init) {
   return { ...init };
@@ -7726,7 +7726,7 @@ export function readGlobalJob(r, end) {
   }
   return m;
 }
-export const GlobalJob = messageType('docker.swarmkit.v1.GlobalJob', createGlobalJob, writeGlobalJob, readGlobalJob);
+export const GlobalJob = /* @__PURE__ */ messageType('docker.swarmkit.v1.GlobalJob', createGlobalJob, writeGlobalJob, readGlobalJob);
 
 export function createGlobalService(init) {
   return { ...init };
@@ -7745,7 +7745,7 @@ export function readGlobalService(r, end) {
   }
   return m;
 }
-export const GlobalService = messageType('docker.swarmkit.v1.GlobalService', createGlobalService, writeGlobalService, readGlobalService);
+export const GlobalService = /* @__PURE__ */ messageType('docker.swarmkit.v1.GlobalService', createGlobalService, writeGlobalService, readGlobalService);
 
 export function createRecordAuditRequest(init) {
   return { records: emptyList, ...init };
@@ -7769,7 +7769,7 @@ export function readRecordAuditRequest(r, end) {
   }
   return m;
 }
-export const RecordAuditRequest = messageType('docker.swarmkit.v1.RecordAuditRequest', createRecordAuditRequest, writeRecordAuditRequest, readRecordAuditRequest);
+export const RecordAuditRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RecordAuditRequest', createRecordAuditRequest, writeRecordAuditRequest, readRecordAuditRequest);
 
 export function createRecordAuditResponse(init) {
   return { ...init };
@@ -7788,7 +7788,7 @@ export function readRecordAuditResponse(r, end) {
   }
   return m;
 }
-export const RecordAuditResponse = messageType('docker.swarmkit.v1.RecordAuditResponse', createRecordAuditResponse, writeRecordAuditResponse, readRecordAuditResponse);
+export const RecordAuditResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RecordAuditResponse', createRecordAuditResponse, writeRecordAuditResponse, readRecordAuditResponse);
 
 export function createGetNodeRequest(init) {
   return { nodeId: '', ...init };
@@ -7812,7 +7812,7 @@ export function readGetNodeRequest(r, end) {
   }
   return m;
 }
-export const GetNodeRequest = messageType('docker.swarmkit.v1.GetNodeRequest', createGetNodeRequest, writeGetNodeRequest, readGetNodeRequest);
+export const GetNodeRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetNodeRequest', createGetNodeRequest, writeGetNodeRequest, readGetNodeRequest);
 
 export function createGetNodeResponse(init) {
   return { node: undefined, ...init };
@@ -7836,7 +7836,7 @@ export function readGetNodeResponse(r, end) {
   }
   return m;
 }
-export const GetNodeResponse = messageType('docker.swarmkit.v1.GetNodeResponse', createGetNodeResponse, writeGetNodeResponse, readGetNodeResponse);
+export const GetNodeResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetNodeResponse', createGetNodeResponse, writeGetNodeResponse, readGetNodeResponse);
 
 export function createListNodesRequest(init) {
   return { filters: undefined, ...init };
@@ -7860,7 +7860,7 @@ export function readListNodesRequest(r, end) {
   }
   return m;
 }
-export const ListNodesRequest = messageType('docker.swarmkit.v1.ListNodesRequest', createListNodesRequest, writeListNodesRequest, readListNodesRequest);
+export const ListNodesRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListNodesRequest', createListNodesRequest, writeListNodesRequest, readListNodesRequest);
 
 export function createListNodesRequestFilters(init) {
   return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, memberships: emptyList, roles: emptyList, namePrefixes: emptyList, nodeLabels: emptyMap, ...init };
@@ -7954,7 +7954,7 @@ export function readListNodesRequestFilters(r, end) {
   }
   return m;
 }
-export const ListNodesRequestFilters = messageType('docker.swarmkit.v1.ListNodesRequest.Filters', createListNodesRequestFilters, writeListNodesRequestFilters, readListNodesRequestFilters);
+export const ListNodesRequestFilters = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListNodesRequest.Filters', createListNodesRequestFilters, writeListNodesRequestFilters, readListNodesRequestFilters);
 
 export function createListNodesResponse(init) {
   return { nodes: emptyList, ...init };
@@ -7978,7 +7978,7 @@ export function readListNodesResponse(r, end) {
   }
   return m;
 }
-export const ListNodesResponse = messageType('docker.swarmkit.v1.ListNodesResponse', createListNodesResponse, writeListNodesResponse, readListNodesResponse);
+export const ListNodesResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListNodesResponse', createListNodesResponse, writeListNodesResponse, readListNodesResponse);
 
 export function createUpdateNodeRequest(init) {
   return { nodeId: '', nodeVersion: undefined, spec: undefined, ...init };
@@ -8012,7 +8012,7 @@ export function readUpdateNodeRequest(r, end) {
   }
   return m;
 }
-export const UpdateNodeRequest = messageType('docker.swarmkit.v1.UpdateNodeRequest', createUpdateNodeRequest, writeUpdateNodeRequest, readUpdateNodeRequest);
+export const UpdateNodeRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateNodeRequest', createUpdateNodeRequest, writeUpdateNodeRequest, readUpdateNodeRequest);
 
 export function createUpdateNodeResponse(init) {
   return { node: undefined, ...init };
@@ -8036,7 +8036,7 @@ export function readUpdateNodeResponse(r, end) {
   }
   return m;
 }
-export const UpdateNodeResponse = messageType('docker.swarmkit.v1.UpdateNodeResponse', createUpdateNodeResponse, writeUpdateNodeResponse, readUpdateNodeResponse);
+export const UpdateNodeResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateNodeResponse', createUpdateNodeResponse, writeUpdateNodeResponse, readUpdateNodeResponse);
 
 export function createRemoveNodeRequest(init) {
   return { nodeId: '', force: false, ...init };
@@ -8065,7 +8065,7 @@ export function readRemoveNodeRequest(r, end) {
   }
   return m;
 }
-export const RemoveNodeRequest = messageType('docker.swarmkit.v1.RemoveNodeRequest', createRemoveNodeRequest, writeRemoveNodeRequest, readRemoveNodeRequest);
+export const RemoveNodeRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveNodeRequest', createRemoveNodeRequest, writeRemoveNodeRequest, readRemoveNodeRequest);
 
 export function createRemoveNodeResponse(init) {
   return { warnings: emptyList, ...init };
@@ -8089,7 +8089,7 @@ export function readRemoveNodeResponse(r, end) {
   }
   return m;
 }
-export const RemoveNodeResponse = messageType('docker.swarmkit.v1.RemoveNodeResponse', createRemoveNodeResponse, writeRemoveNodeResponse, readRemoveNodeResponse);
+export const RemoveNodeResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveNodeResponse', createRemoveNodeResponse, writeRemoveNodeResponse, readRemoveNodeResponse);
 
 export function createGetTaskRequest(init) {
   return { taskId: '', ...init };
@@ -8113,7 +8113,7 @@ export function readGetTaskRequest(r, end) {
   }
   return m;
 }
-export const GetTaskRequest = messageType('docker.swarmkit.v1.GetTaskRequest', createGetTaskRequest, writeGetTaskRequest, readGetTaskRequest);
+export const GetTaskRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetTaskRequest', createGetTaskRequest, writeGetTaskRequest, readGetTaskRequest);
 
 export function createGetTaskResponse(init) {
   return { task: undefined, ...init };
@@ -8137,7 +8137,7 @@ export function readGetTaskResponse(r, end) {
   }
   return m;
 }
-export const GetTaskResponse = messageType('docker.swarmkit.v1.GetTaskResponse', createGetTaskResponse, writeGetTaskResponse, readGetTaskResponse);
+export const GetTaskResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetTaskResponse', createGetTaskResponse, writeGetTaskResponse, readGetTaskResponse);
 
 export function createListTasksRequest(init) {
   return { filters: undefined, ...init };
@@ -8161,7 +8161,7 @@ export function readListTasksRequest(r, end) {
   }
   return m;
 }
-export const ListTasksRequest = messageType('docker.swarmkit.v1.ListTasksRequest', createListTasksRequest, writeListTasksRequest, readListTasksRequest);
+export const ListTasksRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListTasksRequest', createListTasksRequest, writeListTasksRequest, readListTasksRequest);
 
 export function createListTasksRequestFilters(init) {
   return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, serviceIds: emptyList, nodeIds: emptyList, desiredStates: emptyList, namePrefixes: emptyList, upToDate: false, runtimes: emptyList, removed: false, ...init };
@@ -8250,7 +8250,7 @@ export function readListTasksRequestFilters(r, end) {
   }
   return m;
 }
-export const ListTasksRequestFilters = messageType('docker.swarmkit.v1.ListTasksRequest.Filters', createListTasksRequestFilters, writeListTasksRequestFilters, readListTasksRequestFilters);
+export const ListTasksRequestFilters = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListTasksRequest.Filters', createListTasksRequestFilters, writeListTasksRequestFilters, readListTasksRequestFilters);
 
 export function createListTasksResponse(init) {
   return { tasks: emptyList, ...init };
@@ -8274,7 +8274,7 @@ export function readListTasksResponse(r, end) {
   }
   return m;
 }
-export const ListTasksResponse = messageType('docker.swarmkit.v1.ListTasksResponse', createListTasksResponse, writeListTasksResponse, readListTasksResponse);
+export const ListTasksResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListTasksResponse', createListTasksResponse, writeListTasksResponse, readListTasksResponse);
 
 export function createRemoveTaskRequest(init) {
   return { taskId: '', ...init };
@@ -8298,7 +8298,7 @@ export function readRemoveTaskRequest(r, end) {
   }
   return m;
 }
-export const RemoveTaskRequest = messageType('docker.swarmkit.v1.RemoveTaskRequest', createRemoveTaskRequest, writeRemoveTaskRequest, readRemoveTaskRequest);
+export const RemoveTaskRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveTaskRequest', createRemoveTaskRequest, writeRemoveTaskRequest, readRemoveTaskRequest);
 
 export function createRemoveTaskResponse(init) {
   return { ...init };
@@ -8317,7 +8317,7 @@ export function readRemoveTaskResponse(r, end) {
   }
   return m;
 }
-export const RemoveTaskResponse = messageType('docker.swarmkit.v1.RemoveTaskResponse', createRemoveTaskResponse, writeRemoveTaskResponse, readRemoveTaskResponse);
+export const RemoveTaskResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveTaskResponse', createRemoveTaskResponse, writeRemoveTaskResponse, readRemoveTaskResponse);
 
 export function createSwitchOverRequest(init) {
   return { serviceId: '', taskId: '', ...init };
@@ -8346,7 +8346,7 @@ export function readSwitchOverRequest(r, end) {
   }
   return m;
 }
-export const SwitchOverRequest = messageType('docker.swarmkit.v1.SwitchOverRequest', createSwitchOverRequest, writeSwitchOverRequest, readSwitchOverRequest);
+export const SwitchOverRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.SwitchOverRequest', createSwitchOverRequest, writeSwitchOverRequest, readSwitchOverRequest);
 
 export function createSwitchOverResponse(init) {
   return { ...init };
@@ -8365,7 +8365,7 @@ export function readSwitchOverResponse(r, end) {
   }
   return m;
 }
-export const SwitchOverResponse = messageType('docker.swarmkit.v1.SwitchOverResponse', createSwitchOverResponse, writeSwitchOverResponse, readSwitchOverResponse);
+export const SwitchOverResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.SwitchOverResponse', createSwitchOverResponse, writeSwitchOverResponse, readSwitchOverResponse);
 
 export function createCreateOneOffTaskRequest(init) {
   return { serviceId: '', entrypoint: emptyList, command: emptyList, env: emptyList, dir: '', user: '', tty: false, columns: 0, rows: 0, replica: '', volumes: 0, debugTaskId: '', debugImage: '', capabilityAdd: emptyList, registryAuth: '', openStdin: false, ...init };
@@ -8464,7 +8464,7 @@ export function readCreateOneOffTaskRequest(r, end) {
   }
   return m;
 }
-export const CreateOneOffTaskRequest = messageType('docker.swarmkit.v1.CreateOneOffTaskRequest', createCreateOneOffTaskRequest, writeCreateOneOffTaskRequest, readCreateOneOffTaskRequest);
+export const CreateOneOffTaskRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateOneOffTaskRequest', createCreateOneOffTaskRequest, writeCreateOneOffTaskRequest, readCreateOneOffTaskRequest);
 
 export function createCreateOneOffTaskResponse(init) {
   return { task: undefined, ...init };
@@ -8488,7 +8488,7 @@ export function readCreateOneOffTaskResponse(r, end) {
   }
   return m;
 }
-export const CreateOneOffTaskResponse = messageType('docker.swarmkit.v1.CreateOneOffTaskResponse', createCreateOneOffTaskResponse, writeCreateOneOffTaskResponse, readCreateOneOffTaskResponse);
+export const CreateOneOffTaskResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateOneOffTaskResponse', createCreateOneOffTaskResponse, writeCreateOneOffTaskResponse, readCreateOneOffTaskResponse);
 
 export function createEndOneOffTasksRequest(init) {
   return { taskId: '', serviceId: '', ...init };
@@ -8517,7 +8517,7 @@ export function readEndOneOffTasksRequest(r, end) {
   }
   return m;
 }
-export const EndOneOffTasksRequest = messageType('docker.swarmkit.v1.EndOneOffTasksRequest', createEndOneOffTasksRequest, writeEndOneOffTasksRequest, readEndOneOffTasksRequest);
+export const EndOneOffTasksRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.EndOneOffTasksRequest', createEndOneOffTasksRequest, writeEndOneOffTasksRequest, readEndOneOffTasksRequest);
 
 export function createEndOneOffTasksResponse(init) {
   return { names: emptyList, ...init };
@@ -8541,7 +8541,7 @@ export function readEndOneOffTasksResponse(r, end) {
   }
   return m;
 }
-export const EndOneOffTasksResponse = messageType('docker.swarmkit.v1.EndOneOffTasksResponse', createEndOneOffTasksResponse, writeEndOneOffTasksResponse, readEndOneOffTasksResponse);
+export const EndOneOffTasksResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.EndOneOffTasksResponse', createEndOneOffTasksResponse, writeEndOneOffTasksResponse, readEndOneOffTasksResponse);
 
 export function createGetServiceRequest(init) {
   return { serviceId: '', insertDefaults: false, ...init };
@@ -8570,7 +8570,7 @@ export function readGetServiceRequest(r, end) {
   }
   return m;
 }
-export const GetServiceRequest = messageType('docker.swarmkit.v1.GetServiceRequest', createGetServiceRequest, writeGetServiceRequest, readGetServiceRequest);
+export const GetServiceRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetServiceRequest', createGetServiceRequest, writeGetServiceRequest, readGetServiceRequest);
 
 export function createGetServiceResponse(init) {
   return { service: undefined, ...init };
@@ -8594,7 +8594,7 @@ export function readGetServiceResponse(r, end) {
   }
   return m;
 }
-export const GetServiceResponse = messageType('docker.swarmkit.v1.GetServiceResponse', createGetServiceResponse, writeGetServiceResponse, readGetServiceResponse);
+export const GetServiceResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetServiceResponse', createGetServiceResponse, writeGetServiceResponse, readGetServiceResponse);
 
 export function createListServicesRequest(init) {
   return { filters: undefined, ...init };
@@ -8618,7 +8618,7 @@ export function readListServicesRequest(r, end) {
   }
   return m;
 }
-export const ListServicesRequest = messageType('docker.swarmkit.v1.ListServicesRequest', createListServicesRequest, writeListServicesRequest, readListServicesRequest);
+export const ListServicesRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListServicesRequest', createListServicesRequest, writeListServicesRequest, readListServicesRequest);
 
 export function createListServicesRequestFilters(init) {
   return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, namePrefixes: emptyList, runtimes: emptyList, ...init };
@@ -8675,7 +8675,7 @@ export function readListServicesRequestFilters(r, end) {
   }
   return m;
 }
-export const ListServicesRequestFilters = messageType('docker.swarmkit.v1.ListServicesRequest.Filters', createListServicesRequestFilters, writeListServicesRequestFilters, readListServicesRequestFilters);
+export const ListServicesRequestFilters = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListServicesRequest.Filters', createListServicesRequestFilters, writeListServicesRequestFilters, readListServicesRequestFilters);
 
 export function createListServicesResponse(init) {
   return { services: emptyList, ...init };
@@ -8699,7 +8699,7 @@ export function readListServicesResponse(r, end) {
   }
   return m;
 }
-export const ListServicesResponse = messageType('docker.swarmkit.v1.ListServicesResponse', createListServicesResponse, writeListServicesResponse, readListServicesResponse);
+export const ListServicesResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListServicesResponse', createListServicesResponse, writeListServicesResponse, readListServicesResponse);
 
 export function createCreateServiceRequest(init) {
   return { spec: undefined, volumeRights: undefined, mark: undefined, ...init };
@@ -8733,7 +8733,7 @@ export function readCreateServiceRequest(r, end) {
   }
   return m;
 }
-export const CreateServiceRequest = messageType('docker.swarmkit.v1.CreateServiceRequest', createCreateServiceRequest, writeCreateServiceRequest, readCreateServiceRequest);
+export const CreateServiceRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateServiceRequest', createCreateServiceRequest, writeCreateServiceRequest, readCreateServiceRequest);
 
 export function createCreateServiceResponse(init) {
   return { service: undefined, ...init };
@@ -8757,7 +8757,7 @@ export function readCreateServiceResponse(r, end) {
   }
   return m;
 }
-export const CreateServiceResponse = messageType('docker.swarmkit.v1.CreateServiceResponse', createCreateServiceResponse, writeCreateServiceResponse, readCreateServiceResponse);
+export const CreateServiceResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateServiceResponse', createCreateServiceResponse, writeCreateServiceResponse, readCreateServiceResponse);
 
 export function createUpdateServiceRequest(init) {
   return { serviceId: '', serviceVersion: undefined, spec: undefined, rollback: 0, registryAuthFrom: 0, restoredRevision: 0, volumeRights: undefined, mark: undefined, isUnasked: false, isAutomatic: false, isFromFile: false, ...init };
@@ -8831,7 +8831,7 @@ export function readUpdateServiceRequest(r, end) {
   }
   return m;
 }
-export const UpdateServiceRequest = messageType('docker.swarmkit.v1.UpdateServiceRequest', createUpdateServiceRequest, writeUpdateServiceRequest, readUpdateServiceRequest);
+export const UpdateServiceRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateServiceRequest', createUpdateServiceRequest, writeUpdateServiceRequest, readUpdateServiceRequest);
 
 export function createUpdateServiceResponse(init) {
   return { service: undefined, ...init };
@@ -8855,7 +8855,7 @@ export function readUpdateServiceResponse(r, end) {
   }
   return m;
 }
-export const UpdateServiceResponse = messageType('docker.swarmkit.v1.UpdateServiceResponse', createUpdateServiceResponse, writeUpdateServiceResponse, readUpdateServiceResponse);
+export const UpdateServiceResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateServiceResponse', createUpdateServiceResponse, writeUpdateServiceResponse, readUpdateServiceResponse);
 
 export function createMoveRoutesRequest(init) {
   return { givers: emptyList, taker: undefined, volumeRights: undefined, ...init };
@@ -8889,7 +8889,7 @@ export function readMoveRoutesRequest(r, end) {
   }
   return m;
 }
-export const MoveRoutesRequest = messageType('docker.swarmkit.v1.MoveRoutesRequest', createMoveRoutesRequest, writeMoveRoutesRequest, readMoveRoutesRequest);
+export const MoveRoutesRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.MoveRoutesRequest', createMoveRoutesRequest, writeMoveRoutesRequest, readMoveRoutesRequest);
 
 export function createMoveRoutesResponse(init) {
   return { ...init };
@@ -8908,7 +8908,7 @@ export function readMoveRoutesResponse(r, end) {
   }
   return m;
 }
-export const MoveRoutesResponse = messageType('docker.swarmkit.v1.MoveRoutesResponse', createMoveRoutesResponse, writeMoveRoutesResponse, readMoveRoutesResponse);
+export const MoveRoutesResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.MoveRoutesResponse', createMoveRoutesResponse, writeMoveRoutesResponse, readMoveRoutesResponse);
 
 export function createRenewServiceLoginRequest(init) {
   return { serviceId: '', image: '', registryAuth: '', ...init };
@@ -8942,7 +8942,7 @@ export function readRenewServiceLoginRequest(r, end) {
   }
   return m;
 }
-export const RenewServiceLoginRequest = messageType('docker.swarmkit.v1.RenewServiceLoginRequest', createRenewServiceLoginRequest, writeRenewServiceLoginRequest, readRenewServiceLoginRequest);
+export const RenewServiceLoginRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RenewServiceLoginRequest', createRenewServiceLoginRequest, writeRenewServiceLoginRequest, readRenewServiceLoginRequest);
 
 export function createRenewServiceLoginResponse(init) {
   return { isChanged: false, ...init };
@@ -8966,7 +8966,7 @@ export function readRenewServiceLoginResponse(r, end) {
   }
   return m;
 }
-export const RenewServiceLoginResponse = messageType('docker.swarmkit.v1.RenewServiceLoginResponse', createRenewServiceLoginResponse, writeRenewServiceLoginResponse, readRenewServiceLoginResponse);
+export const RenewServiceLoginResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RenewServiceLoginResponse', createRenewServiceLoginResponse, writeRenewServiceLoginResponse, readRenewServiceLoginResponse);
 
 export function createRemoveServiceRequest(init) {
   return { serviceId: '', mark: undefined, ...init };
@@ -8995,7 +8995,7 @@ export function readRemoveServiceRequest(r, end) {
   }
   return m;
 }
-export const RemoveServiceRequest = messageType('docker.swarmkit.v1.RemoveServiceRequest', createRemoveServiceRequest, writeRemoveServiceRequest, readRemoveServiceRequest);
+export const RemoveServiceRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveServiceRequest', createRemoveServiceRequest, writeRemoveServiceRequest, readRemoveServiceRequest);
 
 export function createRemoveServiceResponse(init) {
   return { ...init };
@@ -9014,7 +9014,7 @@ export function readRemoveServiceResponse(r, end) {
   }
   return m;
 }
-export const RemoveServiceResponse = messageType('docker.swarmkit.v1.RemoveServiceResponse', createRemoveServiceResponse, writeRemoveServiceResponse, readRemoveServiceResponse);
+export const RemoveServiceResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveServiceResponse', createRemoveServiceResponse, writeRemoveServiceResponse, readRemoveServiceResponse);
 
 export function createListServiceStatusesRequest(init) {
   return { services: emptyList, ...init };
@@ -9038,7 +9038,7 @@ export function readListServiceStatusesRequest(r, end) {
   }
   return m;
 }
-export const ListServiceStatusesRequest = messageType('docker.swarmkit.v1.ListServiceStatusesRequest', createListServiceStatusesRequest, writeListServiceStatusesRequest, readListServiceStatusesRequest);
+export const ListServiceStatusesRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListServiceStatusesRequest', createListServiceStatusesRequest, writeListServiceStatusesRequest, readListServiceStatusesRequest);
 
 export function createListServiceStatusesResponse(init) {
   return { statuses: emptyList, ...init };
@@ -9062,7 +9062,7 @@ export function readListServiceStatusesResponse(r, end) {
   }
   return m;
 }
-export const ListServiceStatusesResponse = messageType('docker.swarmkit.v1.ListServiceStatusesResponse', createListServiceStatusesResponse, writeListServiceStatusesResponse, readListServiceStatusesResponse);
+export const ListServiceStatusesResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListServiceStatusesResponse', createListServiceStatusesResponse, writeListServiceStatusesResponse, readListServiceStatusesResponse);
 
 export function createListServiceStatusesResponseServiceStatus(init) {
   return { serviceId: '', desiredTasks: 0, runningTasks: 0, completedTasks: 0, finishedTasks: 0, unreadyTasks: 0, ...init };
@@ -9111,7 +9111,7 @@ export function readListServiceStatusesResponseServiceStatus(r, end) {
   }
   return m;
 }
-export const ListServiceStatusesResponseServiceStatus = messageType('docker.swarmkit.v1.ListServiceStatusesResponse.ServiceStatus', createListServiceStatusesResponseServiceStatus, writeListServiceStatusesResponseServiceStatus, readListServiceStatusesResponseServiceStatus);
+export const ListServiceStatusesResponseServiceStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListServiceStatusesResponse.ServiceStatus', createListServiceStatusesResponseServiceStatus, writeListServiceStatusesResponseServiceStatus, readListServiceStatusesResponseServiceStatus);
 
 export function createGetNetworkRequest(init) {
   return { name: '', networkId: '', appdata: undefined, ...init };
@@ -9145,7 +9145,7 @@ export function readGetNetworkRequest(r, end) {
   }
   return m;
 }
-export const GetNetworkRequest = messageType('docker.swarmkit.v1.GetNetworkRequest', createGetNetworkRequest, writeGetNetworkRequest, readGetNetworkRequest);
+export const GetNetworkRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetNetworkRequest', createGetNetworkRequest, writeGetNetworkRequest, readGetNetworkRequest);
 
 export function createGetNetworkResponse(init) {
   return { network: undefined, ...init };
@@ -9169,7 +9169,7 @@ export function readGetNetworkResponse(r, end) {
   }
   return m;
 }
-export const GetNetworkResponse = messageType('docker.swarmkit.v1.GetNetworkResponse', createGetNetworkResponse, writeGetNetworkResponse, readGetNetworkResponse);
+export const GetNetworkResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetNetworkResponse', createGetNetworkResponse, writeGetNetworkResponse, readGetNetworkResponse);
 
 export function createListNetworksRequest(init) {
   return { filters: undefined, appdata: undefined, ...init };
@@ -9198,7 +9198,7 @@ export function readListNetworksRequest(r, end) {
   }
   return m;
 }
-export const ListNetworksRequest = messageType('docker.swarmkit.v1.ListNetworksRequest', createListNetworksRequest, writeListNetworksRequest, readListNetworksRequest);
+export const ListNetworksRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListNetworksRequest', createListNetworksRequest, writeListNetworksRequest, readListNetworksRequest);
 
 export function createListNetworksRequestFilters(init) {
   return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, namePrefixes: emptyList, ...init };
@@ -9250,7 +9250,7 @@ export function readListNetworksRequestFilters(r, end) {
   }
   return m;
 }
-export const ListNetworksRequestFilters = messageType('docker.swarmkit.v1.ListNetworksRequest.Filters', createListNetworksRequestFilters, writeListNetworksRequestFilters, readListNetworksRequestFilters);
+export const ListNetworksRequestFilters = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListNetworksRequest.Filters', createListNetworksRequestFilters, writeListNetworksRequestFilters, readListNetworksRequestFilters);
 
 export function createListNetworksResponse(init) {
   return { networks: emptyList, ...init };
@@ -9274,7 +9274,7 @@ export function readListNetworksResponse(r, end) {
   }
   return m;
 }
-export const ListNetworksResponse = messageType('docker.swarmkit.v1.ListNetworksResponse', createListNetworksResponse, writeListNetworksResponse, readListNetworksResponse);
+export const ListNetworksResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListNetworksResponse', createListNetworksResponse, writeListNetworksResponse, readListNetworksResponse);
 
 export function createCreateNetworkRequest(init) {
   return { spec: undefined, ...init };
@@ -9298,7 +9298,7 @@ export function readCreateNetworkRequest(r, end) {
   }
   return m;
 }
-export const CreateNetworkRequest = messageType('docker.swarmkit.v1.CreateNetworkRequest', createCreateNetworkRequest, writeCreateNetworkRequest, readCreateNetworkRequest);
+export const CreateNetworkRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateNetworkRequest', createCreateNetworkRequest, writeCreateNetworkRequest, readCreateNetworkRequest);
 
 export function createCreateNetworkResponse(init) {
   return { network: undefined, ...init };
@@ -9322,7 +9322,7 @@ export function readCreateNetworkResponse(r, end) {
   }
   return m;
 }
-export const CreateNetworkResponse = messageType('docker.swarmkit.v1.CreateNetworkResponse', createCreateNetworkResponse, writeCreateNetworkResponse, readCreateNetworkResponse);
+export const CreateNetworkResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateNetworkResponse', createCreateNetworkResponse, writeCreateNetworkResponse, readCreateNetworkResponse);
 
 export function createRemoveNetworkRequest(init) {
   return { name: '', networkId: '', ...init };
@@ -9351,7 +9351,7 @@ export function readRemoveNetworkRequest(r, end) {
   }
   return m;
 }
-export const RemoveNetworkRequest = messageType('docker.swarmkit.v1.RemoveNetworkRequest', createRemoveNetworkRequest, writeRemoveNetworkRequest, readRemoveNetworkRequest);
+export const RemoveNetworkRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveNetworkRequest', createRemoveNetworkRequest, writeRemoveNetworkRequest, readRemoveNetworkRequest);
 
 export function createRemoveNetworkResponse(init) {
   return { ...init };
@@ -9370,7 +9370,7 @@ export function readRemoveNetworkResponse(r, end) {
   }
   return m;
 }
-export const RemoveNetworkResponse = messageType('docker.swarmkit.v1.RemoveNetworkResponse', createRemoveNetworkResponse, writeRemoveNetworkResponse, readRemoveNetworkResponse);
+export const RemoveNetworkResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveNetworkResponse', createRemoveNetworkResponse, writeRemoveNetworkResponse, readRemoveNetworkResponse);
 
 export function createGetClusterRequest(init) {
   return { clusterId: '', ...init };
@@ -9394,7 +9394,7 @@ export function readGetClusterRequest(r, end) {
   }
   return m;
 }
-export const GetClusterRequest = messageType('docker.swarmkit.v1.GetClusterRequest', createGetClusterRequest, writeGetClusterRequest, readGetClusterRequest);
+export const GetClusterRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetClusterRequest', createGetClusterRequest, writeGetClusterRequest, readGetClusterRequest);
 
 export function createGetClusterResponse(init) {
   return { cluster: undefined, ...init };
@@ -9418,7 +9418,7 @@ export function readGetClusterResponse(r, end) {
   }
   return m;
 }
-export const GetClusterResponse = messageType('docker.swarmkit.v1.GetClusterResponse', createGetClusterResponse, writeGetClusterResponse, readGetClusterResponse);
+export const GetClusterResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetClusterResponse', createGetClusterResponse, writeGetClusterResponse, readGetClusterResponse);
 
 export function createListClustersRequest(init) {
   return { filters: undefined, ...init };
@@ -9442,7 +9442,7 @@ export function readListClustersRequest(r, end) {
   }
   return m;
 }
-export const ListClustersRequest = messageType('docker.swarmkit.v1.ListClustersRequest', createListClustersRequest, writeListClustersRequest, readListClustersRequest);
+export const ListClustersRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListClustersRequest', createListClustersRequest, writeListClustersRequest, readListClustersRequest);
 
 export function createListClustersRequestFilters(init) {
   return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, namePrefixes: emptyList, ...init };
@@ -9494,7 +9494,7 @@ export function readListClustersRequestFilters(r, end) {
   }
   return m;
 }
-export const ListClustersRequestFilters = messageType('docker.swarmkit.v1.ListClustersRequest.Filters', createListClustersRequestFilters, writeListClustersRequestFilters, readListClustersRequestFilters);
+export const ListClustersRequestFilters = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListClustersRequest.Filters', createListClustersRequestFilters, writeListClustersRequestFilters, readListClustersRequestFilters);
 
 export function createListClustersResponse(init) {
   return { clusters: emptyList, ...init };
@@ -9518,7 +9518,7 @@ export function readListClustersResponse(r, end) {
   }
   return m;
 }
-export const ListClustersResponse = messageType('docker.swarmkit.v1.ListClustersResponse', createListClustersResponse, writeListClustersResponse, readListClustersResponse);
+export const ListClustersResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListClustersResponse', createListClustersResponse, writeListClustersResponse, readListClustersResponse);
 
 export function createUpdateClusterRequest(init) {
   return { clusterId: '', clusterVersion: undefined, spec: undefined, rotation: undefined, ...init };
@@ -9557,7 +9557,7 @@ export function readUpdateClusterRequest(r, end) {
   }
   return m;
 }
-export const UpdateClusterRequest = messageType('docker.swarmkit.v1.UpdateClusterRequest', createUpdateClusterRequest, writeUpdateClusterRequest, readUpdateClusterRequest);
+export const UpdateClusterRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateClusterRequest', createUpdateClusterRequest, writeUpdateClusterRequest, readUpdateClusterRequest);
 
 export function createUpdateClusterResponse(init) {
   return { cluster: undefined, ...init };
@@ -9581,7 +9581,7 @@ export function readUpdateClusterResponse(r, end) {
   }
   return m;
 }
-export const UpdateClusterResponse = messageType('docker.swarmkit.v1.UpdateClusterResponse', createUpdateClusterResponse, writeUpdateClusterResponse, readUpdateClusterResponse);
+export const UpdateClusterResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateClusterResponse', createUpdateClusterResponse, writeUpdateClusterResponse, readUpdateClusterResponse);
 
 export function createGetSecretRequest(init) {
   return { secretId: '', ...init };
@@ -9605,7 +9605,7 @@ export function readGetSecretRequest(r, end) {
   }
   return m;
 }
-export const GetSecretRequest = messageType('docker.swarmkit.v1.GetSecretRequest', createGetSecretRequest, writeGetSecretRequest, readGetSecretRequest);
+export const GetSecretRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetSecretRequest', createGetSecretRequest, writeGetSecretRequest, readGetSecretRequest);
 
 export function createGetSecretResponse(init) {
   return { secret: undefined, ...init };
@@ -9629,7 +9629,7 @@ export function readGetSecretResponse(r, end) {
   }
   return m;
 }
-export const GetSecretResponse = messageType('docker.swarmkit.v1.GetSecretResponse', createGetSecretResponse, writeGetSecretResponse, readGetSecretResponse);
+export const GetSecretResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetSecretResponse', createGetSecretResponse, writeGetSecretResponse, readGetSecretResponse);
 
 export function createUpdateSecretRequest(init) {
   return { secretId: '', secretVersion: undefined, spec: undefined, ...init };
@@ -9663,7 +9663,7 @@ export function readUpdateSecretRequest(r, end) {
   }
   return m;
 }
-export const UpdateSecretRequest = messageType('docker.swarmkit.v1.UpdateSecretRequest', createUpdateSecretRequest, writeUpdateSecretRequest, readUpdateSecretRequest);
+export const UpdateSecretRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateSecretRequest', createUpdateSecretRequest, writeUpdateSecretRequest, readUpdateSecretRequest);
 
 export function createUpdateSecretResponse(init) {
   return { secret: undefined, ...init };
@@ -9687,7 +9687,7 @@ export function readUpdateSecretResponse(r, end) {
   }
   return m;
 }
-export const UpdateSecretResponse = messageType('docker.swarmkit.v1.UpdateSecretResponse', createUpdateSecretResponse, writeUpdateSecretResponse, readUpdateSecretResponse);
+export const UpdateSecretResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateSecretResponse', createUpdateSecretResponse, writeUpdateSecretResponse, readUpdateSecretResponse);
 
 export function createListSecretsRequest(init) {
   return { filters: undefined, ...init };
@@ -9711,7 +9711,7 @@ export function readListSecretsRequest(r, end) {
   }
   return m;
 }
-export const ListSecretsRequest = messageType('docker.swarmkit.v1.ListSecretsRequest', createListSecretsRequest, writeListSecretsRequest, readListSecretsRequest);
+export const ListSecretsRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListSecretsRequest', createListSecretsRequest, writeListSecretsRequest, readListSecretsRequest);
 
 export function createListSecretsRequestFilters(init) {
   return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, namePrefixes: emptyList, ...init };
@@ -9763,7 +9763,7 @@ export function readListSecretsRequestFilters(r, end) {
   }
   return m;
 }
-export const ListSecretsRequestFilters = messageType('docker.swarmkit.v1.ListSecretsRequest.Filters', createListSecretsRequestFilters, writeListSecretsRequestFilters, readListSecretsRequestFilters);
+export const ListSecretsRequestFilters = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListSecretsRequest.Filters', createListSecretsRequestFilters, writeListSecretsRequestFilters, readListSecretsRequestFilters);
 
 export function createListSecretsResponse(init) {
   return { secrets: emptyList, ...init };
@@ -9787,7 +9787,7 @@ export function readListSecretsResponse(r, end) {
   }
   return m;
 }
-export const ListSecretsResponse = messageType('docker.swarmkit.v1.ListSecretsResponse', createListSecretsResponse, writeListSecretsResponse, readListSecretsResponse);
+export const ListSecretsResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListSecretsResponse', createListSecretsResponse, writeListSecretsResponse, readListSecretsResponse);
 
 export function createCreateSecretRequest(init) {
   return { spec: undefined, replace: false, ...init };
@@ -9816,7 +9816,7 @@ export function readCreateSecretRequest(r, end) {
   }
   return m;
 }
-export const CreateSecretRequest = messageType('docker.swarmkit.v1.CreateSecretRequest', createCreateSecretRequest, writeCreateSecretRequest, readCreateSecretRequest);
+export const CreateSecretRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateSecretRequest', createCreateSecretRequest, writeCreateSecretRequest, readCreateSecretRequest);
 
 export function createCreateSecretResponse(init) {
   return { secret: undefined, ...init };
@@ -9840,7 +9840,7 @@ export function readCreateSecretResponse(r, end) {
   }
   return m;
 }
-export const CreateSecretResponse = messageType('docker.swarmkit.v1.CreateSecretResponse', createCreateSecretResponse, writeCreateSecretResponse, readCreateSecretResponse);
+export const CreateSecretResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateSecretResponse', createCreateSecretResponse, writeCreateSecretResponse, readCreateSecretResponse);
 
 export function createRemoveSecretRequest(init) {
   return { secretId: '', ...init };
@@ -9864,7 +9864,7 @@ export function readRemoveSecretRequest(r, end) {
   }
   return m;
 }
-export const RemoveSecretRequest = messageType('docker.swarmkit.v1.RemoveSecretRequest', createRemoveSecretRequest, writeRemoveSecretRequest, readRemoveSecretRequest);
+export const RemoveSecretRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveSecretRequest', createRemoveSecretRequest, writeRemoveSecretRequest, readRemoveSecretRequest);
 
 export function createRemoveSecretResponse(init) {
   return { ...init };
@@ -9883,7 +9883,7 @@ export function readRemoveSecretResponse(r, end) {
   }
   return m;
 }
-export const RemoveSecretResponse = messageType('docker.swarmkit.v1.RemoveSecretResponse', createRemoveSecretResponse, writeRemoveSecretResponse, readRemoveSecretResponse);
+export const RemoveSecretResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveSecretResponse', createRemoveSecretResponse, writeRemoveSecretResponse, readRemoveSecretResponse);
 
 export function createGetConfigRequest(init) {
   return { configId: '', ...init };
@@ -9907,7 +9907,7 @@ export function readGetConfigRequest(r, end) {
   }
   return m;
 }
-export const GetConfigRequest = messageType('docker.swarmkit.v1.GetConfigRequest', createGetConfigRequest, writeGetConfigRequest, readGetConfigRequest);
+export const GetConfigRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetConfigRequest', createGetConfigRequest, writeGetConfigRequest, readGetConfigRequest);
 
 export function createGetConfigResponse(init) {
   return { config: undefined, ...init };
@@ -9931,7 +9931,7 @@ export function readGetConfigResponse(r, end) {
   }
   return m;
 }
-export const GetConfigResponse = messageType('docker.swarmkit.v1.GetConfigResponse', createGetConfigResponse, writeGetConfigResponse, readGetConfigResponse);
+export const GetConfigResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetConfigResponse', createGetConfigResponse, writeGetConfigResponse, readGetConfigResponse);
 
 export function createUpdateConfigRequest(init) {
   return { configId: '', configVersion: undefined, spec: undefined, ...init };
@@ -9965,7 +9965,7 @@ export function readUpdateConfigRequest(r, end) {
   }
   return m;
 }
-export const UpdateConfigRequest = messageType('docker.swarmkit.v1.UpdateConfigRequest', createUpdateConfigRequest, writeUpdateConfigRequest, readUpdateConfigRequest);
+export const UpdateConfigRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateConfigRequest', createUpdateConfigRequest, writeUpdateConfigRequest, readUpdateConfigRequest);
 
 export function createUpdateConfigResponse(init) {
   return { config: undefined, ...init };
@@ -9989,7 +9989,7 @@ export function readUpdateConfigResponse(r, end) {
   }
   return m;
 }
-export const UpdateConfigResponse = messageType('docker.swarmkit.v1.UpdateConfigResponse', createUpdateConfigResponse, writeUpdateConfigResponse, readUpdateConfigResponse);
+export const UpdateConfigResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateConfigResponse', createUpdateConfigResponse, writeUpdateConfigResponse, readUpdateConfigResponse);
 
 export function createListConfigsRequest(init) {
   return { filters: undefined, ...init };
@@ -10013,7 +10013,7 @@ export function readListConfigsRequest(r, end) {
   }
   return m;
 }
-export const ListConfigsRequest = messageType('docker.swarmkit.v1.ListConfigsRequest', createListConfigsRequest, writeListConfigsRequest, readListConfigsRequest);
+export const ListConfigsRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListConfigsRequest', createListConfigsRequest, writeListConfigsRequest, readListConfigsRequest);
 
 export function createListConfigsRequestFilters(init) {
   return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, namePrefixes: emptyList, ...init };
@@ -10065,7 +10065,7 @@ export function readListConfigsRequestFilters(r, end) {
   }
   return m;
 }
-export const ListConfigsRequestFilters = messageType('docker.swarmkit.v1.ListConfigsRequest.Filters', createListConfigsRequestFilters, writeListConfigsRequestFilters, readListConfigsRequestFilters);
+export const ListConfigsRequestFilters = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListConfigsRequest.Filters', createListConfigsRequestFilters, writeListConfigsRequestFilters, readListConfigsRequestFilters);
 
 export function createListConfigsResponse(init) {
   return { configs: emptyList, ...init };
@@ -10089,7 +10089,7 @@ export function readListConfigsResponse(r, end) {
   }
   return m;
 }
-export const ListConfigsResponse = messageType('docker.swarmkit.v1.ListConfigsResponse', createListConfigsResponse, writeListConfigsResponse, readListConfigsResponse);
+export const ListConfigsResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListConfigsResponse', createListConfigsResponse, writeListConfigsResponse, readListConfigsResponse);
 
 export function createCreateConfigRequest(init) {
   return { spec: undefined, replace: false, ...init };
@@ -10118,7 +10118,7 @@ export function readCreateConfigRequest(r, end) {
   }
   return m;
 }
-export const CreateConfigRequest = messageType('docker.swarmkit.v1.CreateConfigRequest', createCreateConfigRequest, writeCreateConfigRequest, readCreateConfigRequest);
+export const CreateConfigRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateConfigRequest', createCreateConfigRequest, writeCreateConfigRequest, readCreateConfigRequest);
 
 export function createCreateConfigResponse(init) {
   return { config: undefined, ...init };
@@ -10142,7 +10142,7 @@ export function readCreateConfigResponse(r, end) {
   }
   return m;
 }
-export const CreateConfigResponse = messageType('docker.swarmkit.v1.CreateConfigResponse', createCreateConfigResponse, writeCreateConfigResponse, readCreateConfigResponse);
+export const CreateConfigResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateConfigResponse', createCreateConfigResponse, writeCreateConfigResponse, readCreateConfigResponse);
 
 export function createRemoveConfigRequest(init) {
   return { configId: '', ...init };
@@ -10166,7 +10166,7 @@ export function readRemoveConfigRequest(r, end) {
   }
   return m;
 }
-export const RemoveConfigRequest = messageType('docker.swarmkit.v1.RemoveConfigRequest', createRemoveConfigRequest, writeRemoveConfigRequest, readRemoveConfigRequest);
+export const RemoveConfigRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveConfigRequest', createRemoveConfigRequest, writeRemoveConfigRequest, readRemoveConfigRequest);
 
 export function createRemoveConfigResponse(init) {
   return { ...init };
@@ -10185,7 +10185,7 @@ export function readRemoveConfigResponse(r, end) {
   }
   return m;
 }
-export const RemoveConfigResponse = messageType('docker.swarmkit.v1.RemoveConfigResponse', createRemoveConfigResponse, writeRemoveConfigResponse, readRemoveConfigResponse);
+export const RemoveConfigResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveConfigResponse', createRemoveConfigResponse, writeRemoveConfigResponse, readRemoveConfigResponse);
 
 export function createGetExtensionRequest(init) {
   return { extensionId: '', ...init };
@@ -10209,7 +10209,7 @@ export function readGetExtensionRequest(r, end) {
   }
   return m;
 }
-export const GetExtensionRequest = messageType('docker.swarmkit.v1.GetExtensionRequest', createGetExtensionRequest, writeGetExtensionRequest, readGetExtensionRequest);
+export const GetExtensionRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetExtensionRequest', createGetExtensionRequest, writeGetExtensionRequest, readGetExtensionRequest);
 
 export function createGetExtensionResponse(init) {
   return { extension: undefined, ...init };
@@ -10233,7 +10233,7 @@ export function readGetExtensionResponse(r, end) {
   }
   return m;
 }
-export const GetExtensionResponse = messageType('docker.swarmkit.v1.GetExtensionResponse', createGetExtensionResponse, writeGetExtensionResponse, readGetExtensionResponse);
+export const GetExtensionResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetExtensionResponse', createGetExtensionResponse, writeGetExtensionResponse, readGetExtensionResponse);
 
 export function createCreateExtensionRequest(init) {
   return { annotations: undefined, description: '', ...init };
@@ -10262,7 +10262,7 @@ export function readCreateExtensionRequest(r, end) {
   }
   return m;
 }
-export const CreateExtensionRequest = messageType('docker.swarmkit.v1.CreateExtensionRequest', createCreateExtensionRequest, writeCreateExtensionRequest, readCreateExtensionRequest);
+export const CreateExtensionRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateExtensionRequest', createCreateExtensionRequest, writeCreateExtensionRequest, readCreateExtensionRequest);
 
 export function createCreateExtensionResponse(init) {
   return { extension: undefined, ...init };
@@ -10286,7 +10286,7 @@ export function readCreateExtensionResponse(r, end) {
   }
   return m;
 }
-export const CreateExtensionResponse = messageType('docker.swarmkit.v1.CreateExtensionResponse', createCreateExtensionResponse, writeCreateExtensionResponse, readCreateExtensionResponse);
+export const CreateExtensionResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateExtensionResponse', createCreateExtensionResponse, writeCreateExtensionResponse, readCreateExtensionResponse);
 
 export function createRemoveExtensionRequest(init) {
   return { extensionId: '', ...init };
@@ -10310,7 +10310,7 @@ export function readRemoveExtensionRequest(r, end) {
   }
   return m;
 }
-export const RemoveExtensionRequest = messageType('docker.swarmkit.v1.RemoveExtensionRequest', createRemoveExtensionRequest, writeRemoveExtensionRequest, readRemoveExtensionRequest);
+export const RemoveExtensionRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveExtensionRequest', createRemoveExtensionRequest, writeRemoveExtensionRequest, readRemoveExtensionRequest);
 
 export function createRemoveExtensionResponse(init) {
   return { ...init };
@@ -10329,7 +10329,7 @@ export function readRemoveExtensionResponse(r, end) {
   }
   return m;
 }
-export const RemoveExtensionResponse = messageType('docker.swarmkit.v1.RemoveExtensionResponse', createRemoveExtensionResponse, writeRemoveExtensionResponse, readRemoveExtensionResponse);
+export const RemoveExtensionResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveExtensionResponse', createRemoveExtensionResponse, writeRemoveExtensionResponse, readRemoveExtensionResponse);
 
 export function createGetResourceRequest(init) {
   return { resourceId: '', ...init };
@@ -10353,7 +10353,7 @@ export function readGetResourceRequest(r, end) {
   }
   return m;
 }
-export const GetResourceRequest = messageType('docker.swarmkit.v1.GetResourceRequest', createGetResourceRequest, writeGetResourceRequest, readGetResourceRequest);
+export const GetResourceRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetResourceRequest', createGetResourceRequest, writeGetResourceRequest, readGetResourceRequest);
 
 export function createGetResourceResponse(init) {
   return { resource: undefined, ...init };
@@ -10377,7 +10377,7 @@ export function readGetResourceResponse(r, end) {
   }
   return m;
 }
-export const GetResourceResponse = messageType('docker.swarmkit.v1.GetResourceResponse', createGetResourceResponse, writeGetResourceResponse, readGetResourceResponse);
+export const GetResourceResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetResourceResponse', createGetResourceResponse, writeGetResourceResponse, readGetResourceResponse);
 
 export function createUpdateResourceRequest(init) {
   return { resourceId: '', resourceVersion: undefined, annotations: undefined, payload: undefined, ...init };
@@ -10416,7 +10416,7 @@ export function readUpdateResourceRequest(r, end) {
   }
   return m;
 }
-export const UpdateResourceRequest = messageType('docker.swarmkit.v1.UpdateResourceRequest', createUpdateResourceRequest, writeUpdateResourceRequest, readUpdateResourceRequest);
+export const UpdateResourceRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateResourceRequest', createUpdateResourceRequest, writeUpdateResourceRequest, readUpdateResourceRequest);
 
 export function createUpdateResourceResponse(init) {
   return { resource: undefined, ...init };
@@ -10440,7 +10440,7 @@ export function readUpdateResourceResponse(r, end) {
   }
   return m;
 }
-export const UpdateResourceResponse = messageType('docker.swarmkit.v1.UpdateResourceResponse', createUpdateResourceResponse, writeUpdateResourceResponse, readUpdateResourceResponse);
+export const UpdateResourceResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateResourceResponse', createUpdateResourceResponse, writeUpdateResourceResponse, readUpdateResourceResponse);
 
 export function createListResourcesRequest(init) {
   return { filters: undefined, ...init };
@@ -10464,7 +10464,7 @@ export function readListResourcesRequest(r, end) {
   }
   return m;
 }
-export const ListResourcesRequest = messageType('docker.swarmkit.v1.ListResourcesRequest', createListResourcesRequest, writeListResourcesRequest, readListResourcesRequest);
+export const ListResourcesRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListResourcesRequest', createListResourcesRequest, writeListResourcesRequest, readListResourcesRequest);
 
 export function createListResourcesRequestFilters(init) {
   return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, namePrefixes: emptyList, kind: '', ...init };
@@ -10521,7 +10521,7 @@ export function readListResourcesRequestFilters(r, end) {
   }
   return m;
 }
-export const ListResourcesRequestFilters = messageType('docker.swarmkit.v1.ListResourcesRequest.Filters', createListResourcesRequestFilters, writeListResourcesRequestFilters, readListResourcesRequestFilters);
+export const ListResourcesRequestFilters = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListResourcesRequest.Filters', createListResourcesRequestFilters, writeListResourcesRequestFilters, readListResourcesRequestFilters);
 
 export function createListResourcesResponse(init) {
   return { resources: emptyList, ...init };
@@ -10545,7 +10545,7 @@ export function readListResourcesResponse(r, end) {
   }
   return m;
 }
-export const ListResourcesResponse = messageType('docker.swarmkit.v1.ListResourcesResponse', createListResourcesResponse, writeListResourcesResponse, readListResourcesResponse);
+export const ListResourcesResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListResourcesResponse', createListResourcesResponse, writeListResourcesResponse, readListResourcesResponse);
 
 export function createCreateResourceRequest(init) {
   return { annotations: undefined, kind: '', payload: undefined, ...init };
@@ -10579,7 +10579,7 @@ export function readCreateResourceRequest(r, end) {
   }
   return m;
 }
-export const CreateResourceRequest = messageType('docker.swarmkit.v1.CreateResourceRequest', createCreateResourceRequest, writeCreateResourceRequest, readCreateResourceRequest);
+export const CreateResourceRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateResourceRequest', createCreateResourceRequest, writeCreateResourceRequest, readCreateResourceRequest);
 
 export function createCreateResourceResponse(init) {
   return { resource: undefined, ...init };
@@ -10603,7 +10603,7 @@ export function readCreateResourceResponse(r, end) {
   }
   return m;
 }
-export const CreateResourceResponse = messageType('docker.swarmkit.v1.CreateResourceResponse', createCreateResourceResponse, writeCreateResourceResponse, readCreateResourceResponse);
+export const CreateResourceResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateResourceResponse', createCreateResourceResponse, writeCreateResourceResponse, readCreateResourceResponse);
 
 export function createRemoveResourceRequest(init) {
   return { resourceId: '', ...init };
@@ -10627,7 +10627,7 @@ export function readRemoveResourceRequest(r, end) {
   }
   return m;
 }
-export const RemoveResourceRequest = messageType('docker.swarmkit.v1.RemoveResourceRequest', createRemoveResourceRequest, writeRemoveResourceRequest, readRemoveResourceRequest);
+export const RemoveResourceRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveResourceRequest', createRemoveResourceRequest, writeRemoveResourceRequest, readRemoveResourceRequest);
 
 export function createRemoveResourceResponse(init) {
   return { ...init };
@@ -10646,7 +10646,7 @@ export function readRemoveResourceResponse(r, end) {
   }
   return m;
 }
-export const RemoveResourceResponse = messageType('docker.swarmkit.v1.RemoveResourceResponse', createRemoveResourceResponse, writeRemoveResourceResponse, readRemoveResourceResponse);
+export const RemoveResourceResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveResourceResponse', createRemoveResourceResponse, writeRemoveResourceResponse, readRemoveResourceResponse);
 
 export function createCreateVolumeRequest(init) {
   return { spec: undefined, ...init };
@@ -10670,7 +10670,7 @@ export function readCreateVolumeRequest(r, end) {
   }
   return m;
 }
-export const CreateVolumeRequest = messageType('docker.swarmkit.v1.CreateVolumeRequest', createCreateVolumeRequest, writeCreateVolumeRequest, readCreateVolumeRequest);
+export const CreateVolumeRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateVolumeRequest', createCreateVolumeRequest, writeCreateVolumeRequest, readCreateVolumeRequest);
 
 export function createCreateVolumeResponse(init) {
   return { volume: undefined, ...init };
@@ -10694,7 +10694,7 @@ export function readCreateVolumeResponse(r, end) {
   }
   return m;
 }
-export const CreateVolumeResponse = messageType('docker.swarmkit.v1.CreateVolumeResponse', createCreateVolumeResponse, writeCreateVolumeResponse, readCreateVolumeResponse);
+export const CreateVolumeResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateVolumeResponse', createCreateVolumeResponse, writeCreateVolumeResponse, readCreateVolumeResponse);
 
 export function createGetVolumeRequest(init) {
   return { volumeId: '', ...init };
@@ -10718,7 +10718,7 @@ export function readGetVolumeRequest(r, end) {
   }
   return m;
 }
-export const GetVolumeRequest = messageType('docker.swarmkit.v1.GetVolumeRequest', createGetVolumeRequest, writeGetVolumeRequest, readGetVolumeRequest);
+export const GetVolumeRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetVolumeRequest', createGetVolumeRequest, writeGetVolumeRequest, readGetVolumeRequest);
 
 export function createGetVolumeResponse(init) {
   return { volume: undefined, ...init };
@@ -10742,7 +10742,7 @@ export function readGetVolumeResponse(r, end) {
   }
   return m;
 }
-export const GetVolumeResponse = messageType('docker.swarmkit.v1.GetVolumeResponse', createGetVolumeResponse, writeGetVolumeResponse, readGetVolumeResponse);
+export const GetVolumeResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetVolumeResponse', createGetVolumeResponse, writeGetVolumeResponse, readGetVolumeResponse);
 
 export function createUpdateVolumeRequest(init) {
   return { volumeId: '', volumeVersion: undefined, spec: undefined, ...init };
@@ -10776,7 +10776,7 @@ export function readUpdateVolumeRequest(r, end) {
   }
   return m;
 }
-export const UpdateVolumeRequest = messageType('docker.swarmkit.v1.UpdateVolumeRequest', createUpdateVolumeRequest, writeUpdateVolumeRequest, readUpdateVolumeRequest);
+export const UpdateVolumeRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateVolumeRequest', createUpdateVolumeRequest, writeUpdateVolumeRequest, readUpdateVolumeRequest);
 
 export function createUpdateVolumeResponse(init) {
   return { volume: undefined, ...init };
@@ -10800,7 +10800,7 @@ export function readUpdateVolumeResponse(r, end) {
   }
   return m;
 }
-export const UpdateVolumeResponse = messageType('docker.swarmkit.v1.UpdateVolumeResponse', createUpdateVolumeResponse, writeUpdateVolumeResponse, readUpdateVolumeResponse);
+export const UpdateVolumeResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateVolumeResponse', createUpdateVolumeResponse, writeUpdateVolumeResponse, readUpdateVolumeResponse);
 
 export function createListVolumesRequest(init) {
   return { filters: undefined, ...init };
@@ -10824,7 +10824,7 @@ export function readListVolumesRequest(r, end) {
   }
   return m;
 }
-export const ListVolumesRequest = messageType('docker.swarmkit.v1.ListVolumesRequest', createListVolumesRequest, writeListVolumesRequest, readListVolumesRequest);
+export const ListVolumesRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListVolumesRequest', createListVolumesRequest, writeListVolumesRequest, readListVolumesRequest);
 
 export function createListVolumesRequestFilters(init) {
   return { names: emptyList, idPrefixes: emptyList, labels: emptyMap, namePrefixes: emptyList, groups: emptyList, drivers: emptyList, ...init };
@@ -10886,7 +10886,7 @@ export function readListVolumesRequestFilters(r, end) {
   }
   return m;
 }
-export const ListVolumesRequestFilters = messageType('docker.swarmkit.v1.ListVolumesRequest.Filters', createListVolumesRequestFilters, writeListVolumesRequestFilters, readListVolumesRequestFilters);
+export const ListVolumesRequestFilters = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListVolumesRequest.Filters', createListVolumesRequestFilters, writeListVolumesRequestFilters, readListVolumesRequestFilters);
 
 export function createListVolumesResponse(init) {
   return { volumes: emptyList, ...init };
@@ -10910,7 +10910,7 @@ export function readListVolumesResponse(r, end) {
   }
   return m;
 }
-export const ListVolumesResponse = messageType('docker.swarmkit.v1.ListVolumesResponse', createListVolumesResponse, writeListVolumesResponse, readListVolumesResponse);
+export const ListVolumesResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListVolumesResponse', createListVolumesResponse, writeListVolumesResponse, readListVolumesResponse);
 
 export function createRemoveVolumeRequest(init) {
   return { volumeId: '', force: false, ...init };
@@ -10939,7 +10939,7 @@ export function readRemoveVolumeRequest(r, end) {
   }
   return m;
 }
-export const RemoveVolumeRequest = messageType('docker.swarmkit.v1.RemoveVolumeRequest', createRemoveVolumeRequest, writeRemoveVolumeRequest, readRemoveVolumeRequest);
+export const RemoveVolumeRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveVolumeRequest', createRemoveVolumeRequest, writeRemoveVolumeRequest, readRemoveVolumeRequest);
 
 export function createRemoveVolumeResponse(init) {
   return { ...init };
@@ -10958,7 +10958,7 @@ export function readRemoveVolumeResponse(r, end) {
   }
   return m;
 }
-export const RemoveVolumeResponse = messageType('docker.swarmkit.v1.RemoveVolumeResponse', createRemoveVolumeResponse, writeRemoveVolumeResponse, readRemoveVolumeResponse);
+export const RemoveVolumeResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveVolumeResponse', createRemoveVolumeResponse, writeRemoveVolumeResponse, readRemoveVolumeResponse);
 
 export function createKeyRotation(init) {
   return { workerJoinToken: false, managerJoinToken: false, managerUnlockKey: false, ...init };
@@ -10992,7 +10992,7 @@ export function readKeyRotation(r, end) {
   }
   return m;
 }
-export const KeyRotation = messageType('docker.swarmkit.v1.KeyRotation', createKeyRotation, writeKeyRotation, readKeyRotation);
+export const KeyRotation = /* @__PURE__ */ messageType('docker.swarmkit.v1.KeyRotation', createKeyRotation, writeKeyRotation, readKeyRotation);
 
 export function createDeployment(init) {
   return { stack: '', number: 0, restored: 0, actor: '', startedAt: undefined, reportedAt: undefined, commit: '', message: '', state: 0, error: '', changes: emptyList, removed: emptyMap, id: '', after: 0, rank: 0, phase: 0, ending: 0, author: '', push: undefined, images: emptyList, variables: emptyList, ...init };
@@ -11129,7 +11129,7 @@ export function readDeployment(r, end) {
   }
   return m;
 }
-export const Deployment = messageType('docker.swarmkit.v1.Deployment', createDeployment, writeDeployment, readDeployment);
+export const Deployment = /* @__PURE__ */ messageType('docker.swarmkit.v1.Deployment', createDeployment, writeDeployment, readDeployment);
 
 export function createPush(init) {
   return { builds: emptyMap, warnings: emptyList, accepted: emptyList, superseded: 0, pulls: false, variables: emptyList, ...init };
@@ -11191,7 +11191,7 @@ export function readPush(r, end) {
   }
   return m;
 }
-export const Push = messageType('docker.swarmkit.v1.Push', createPush, writePush, readPush);
+export const Push = /* @__PURE__ */ messageType('docker.swarmkit.v1.Push', createPush, writePush, readPush);
 
 export function createPlanWarning(init) {
   return { key: '', text: '', ...init };
@@ -11220,7 +11220,7 @@ export function readPlanWarning(r, end) {
   }
   return m;
 }
-export const PlanWarning = messageType('docker.swarmkit.v1.PlanWarning', createPlanWarning, writePlanWarning, readPlanWarning);
+export const PlanWarning = /* @__PURE__ */ messageType('docker.swarmkit.v1.PlanWarning', createPlanWarning, writePlanWarning, readPlanWarning);
 
 export function createOpenDeploymentRequest(init) {
   return { stack: '', commit: '', message: '', ...init };
@@ -11254,7 +11254,7 @@ export function readOpenDeploymentRequest(r, end) {
   }
   return m;
 }
-export const OpenDeploymentRequest = messageType('docker.swarmkit.v1.OpenDeploymentRequest', createOpenDeploymentRequest, writeOpenDeploymentRequest, readOpenDeploymentRequest);
+export const OpenDeploymentRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.OpenDeploymentRequest', createOpenDeploymentRequest, writeOpenDeploymentRequest, readOpenDeploymentRequest);
 
 export function createOpenDeploymentResponse(init) {
   return { id: '', ...init };
@@ -11278,7 +11278,7 @@ export function readOpenDeploymentResponse(r, end) {
   }
   return m;
 }
-export const OpenDeploymentResponse = messageType('docker.swarmkit.v1.OpenDeploymentResponse', createOpenDeploymentResponse, writeOpenDeploymentResponse, readOpenDeploymentResponse);
+export const OpenDeploymentResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.OpenDeploymentResponse', createOpenDeploymentResponse, writeOpenDeploymentResponse, readOpenDeploymentResponse);
 
 export function createUpdateDeploymentRequest(init) {
   return { stack: '', id: '', phase: 0, state: 0, error: '', message: '', author: '', builds: emptyMap, images: emptyList, ...init };
@@ -11355,7 +11355,7 @@ export function readUpdateDeploymentRequest(r, end) {
   }
   return m;
 }
-export const UpdateDeploymentRequest = messageType('docker.swarmkit.v1.UpdateDeploymentRequest', createUpdateDeploymentRequest, writeUpdateDeploymentRequest, readUpdateDeploymentRequest);
+export const UpdateDeploymentRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateDeploymentRequest', createUpdateDeploymentRequest, writeUpdateDeploymentRequest, readUpdateDeploymentRequest);
 
 export function createUpdateDeploymentResponse(init) {
   return { ...init };
@@ -11374,7 +11374,7 @@ export function readUpdateDeploymentResponse(r, end) {
   }
   return m;
 }
-export const UpdateDeploymentResponse = messageType('docker.swarmkit.v1.UpdateDeploymentResponse', createUpdateDeploymentResponse, writeUpdateDeploymentResponse, readUpdateDeploymentResponse);
+export const UpdateDeploymentResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateDeploymentResponse', createUpdateDeploymentResponse, writeUpdateDeploymentResponse, readUpdateDeploymentResponse);
 
 export function createCancelDeploymentRequest(init) {
   return { stack: '', id: '', ...init };
@@ -11403,7 +11403,7 @@ export function readCancelDeploymentRequest(r, end) {
   }
   return m;
 }
-export const CancelDeploymentRequest = messageType('docker.swarmkit.v1.CancelDeploymentRequest', createCancelDeploymentRequest, writeCancelDeploymentRequest, readCancelDeploymentRequest);
+export const CancelDeploymentRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CancelDeploymentRequest', createCancelDeploymentRequest, writeCancelDeploymentRequest, readCancelDeploymentRequest);
 
 export function createCancelDeploymentResponse(init) {
   return { deployments: emptyList, ...init };
@@ -11427,7 +11427,7 @@ export function readCancelDeploymentResponse(r, end) {
   }
   return m;
 }
-export const CancelDeploymentResponse = messageType('docker.swarmkit.v1.CancelDeploymentResponse', createCancelDeploymentResponse, writeCancelDeploymentResponse, readCancelDeploymentResponse);
+export const CancelDeploymentResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.CancelDeploymentResponse', createCancelDeploymentResponse, writeCancelDeploymentResponse, readCancelDeploymentResponse);
 
 export function createAppendDeploymentLogRequest(init) {
   return { stack: '', id: '', text: '', isRepeat: false, offset: 0, ...init };
@@ -11471,7 +11471,7 @@ export function readAppendDeploymentLogRequest(r, end) {
   }
   return m;
 }
-export const AppendDeploymentLogRequest = messageType('docker.swarmkit.v1.AppendDeploymentLogRequest', createAppendDeploymentLogRequest, writeAppendDeploymentLogRequest, readAppendDeploymentLogRequest);
+export const AppendDeploymentLogRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.AppendDeploymentLogRequest', createAppendDeploymentLogRequest, writeAppendDeploymentLogRequest, readAppendDeploymentLogRequest);
 
 export function createAppendDeploymentLogResponse(init) {
   return { offset: 0, ...init };
@@ -11495,7 +11495,7 @@ export function readAppendDeploymentLogResponse(r, end) {
   }
   return m;
 }
-export const AppendDeploymentLogResponse = messageType('docker.swarmkit.v1.AppendDeploymentLogResponse', createAppendDeploymentLogResponse, writeAppendDeploymentLogResponse, readAppendDeploymentLogResponse);
+export const AppendDeploymentLogResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.AppendDeploymentLogResponse', createAppendDeploymentLogResponse, writeAppendDeploymentLogResponse, readAppendDeploymentLogResponse);
 
 export function createGetDeploymentLogRequest(init) {
   return { stack: '', id: '', offset: 0, ...init };
@@ -11529,7 +11529,7 @@ export function readGetDeploymentLogRequest(r, end) {
   }
   return m;
 }
-export const GetDeploymentLogRequest = messageType('docker.swarmkit.v1.GetDeploymentLogRequest', createGetDeploymentLogRequest, writeGetDeploymentLogRequest, readGetDeploymentLogRequest);
+export const GetDeploymentLogRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetDeploymentLogRequest', createGetDeploymentLogRequest, writeGetDeploymentLogRequest, readGetDeploymentLogRequest);
 
 export function createGetDeploymentLogResponse(init) {
   return { text: '', offset: 0, isGrowing: false, ...init };
@@ -11563,7 +11563,7 @@ export function readGetDeploymentLogResponse(r, end) {
   }
   return m;
 }
-export const GetDeploymentLogResponse = messageType('docker.swarmkit.v1.GetDeploymentLogResponse', createGetDeploymentLogResponse, writeGetDeploymentLogResponse, readGetDeploymentLogResponse);
+export const GetDeploymentLogResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetDeploymentLogResponse', createGetDeploymentLogResponse, writeGetDeploymentLogResponse, readGetDeploymentLogResponse);
 
 export function createBeginDeploymentRequest(init) {
   return { stack: '', number: 0, restored: 0, commit: '', message: '', changes: emptyList, id: '', variables: emptyList, ...init };
@@ -11622,7 +11622,7 @@ export function readBeginDeploymentRequest(r, end) {
   }
   return m;
 }
-export const BeginDeploymentRequest = messageType('docker.swarmkit.v1.BeginDeploymentRequest', createBeginDeploymentRequest, writeBeginDeploymentRequest, readBeginDeploymentRequest);
+export const BeginDeploymentRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.BeginDeploymentRequest', createBeginDeploymentRequest, writeBeginDeploymentRequest, readBeginDeploymentRequest);
 
 export function createBeginDeploymentResponse(init) {
   return { ...init };
@@ -11641,7 +11641,7 @@ export function readBeginDeploymentResponse(r, end) {
   }
   return m;
 }
-export const BeginDeploymentResponse = messageType('docker.swarmkit.v1.BeginDeploymentResponse', createBeginDeploymentResponse, writeBeginDeploymentResponse, readBeginDeploymentResponse);
+export const BeginDeploymentResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.BeginDeploymentResponse', createBeginDeploymentResponse, writeBeginDeploymentResponse, readBeginDeploymentResponse);
 
 export function createReportDeploymentRequest(init) {
   return { stack: '', number: 0, state: 0, error: '', ...init };
@@ -11680,7 +11680,7 @@ export function readReportDeploymentRequest(r, end) {
   }
   return m;
 }
-export const ReportDeploymentRequest = messageType('docker.swarmkit.v1.ReportDeploymentRequest', createReportDeploymentRequest, writeReportDeploymentRequest, readReportDeploymentRequest);
+export const ReportDeploymentRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ReportDeploymentRequest', createReportDeploymentRequest, writeReportDeploymentRequest, readReportDeploymentRequest);
 
 export function createReportDeploymentResponse(init) {
   return { ...init };
@@ -11699,7 +11699,7 @@ export function readReportDeploymentResponse(r, end) {
   }
   return m;
 }
-export const ReportDeploymentResponse = messageType('docker.swarmkit.v1.ReportDeploymentResponse', createReportDeploymentResponse, writeReportDeploymentResponse, readReportDeploymentResponse);
+export const ReportDeploymentResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ReportDeploymentResponse', createReportDeploymentResponse, writeReportDeploymentResponse, readReportDeploymentResponse);
 
 export function createListDeploymentsRequest(init) {
   return { stack: '', withTasks: false, removedServiceId: '', all: false, ...init };
@@ -11738,7 +11738,7 @@ export function readListDeploymentsRequest(r, end) {
   }
   return m;
 }
-export const ListDeploymentsRequest = messageType('docker.swarmkit.v1.ListDeploymentsRequest', createListDeploymentsRequest, writeListDeploymentsRequest, readListDeploymentsRequest);
+export const ListDeploymentsRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListDeploymentsRequest', createListDeploymentsRequest, writeListDeploymentsRequest, readListDeploymentsRequest);
 
 export function createListDeploymentsResponse(init) {
   return { deployments: emptyList, tasks: emptyMap, revisions: emptyList, ...init };
@@ -11785,7 +11785,7 @@ export function readListDeploymentsResponse(r, end) {
   }
   return m;
 }
-export const ListDeploymentsResponse = messageType('docker.swarmkit.v1.ListDeploymentsResponse', createListDeploymentsResponse, writeListDeploymentsResponse, readListDeploymentsResponse);
+export const ListDeploymentsResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListDeploymentsResponse', createListDeploymentsResponse, writeListDeploymentsResponse, readListDeploymentsResponse);
 
 export function createServiceRevision(init) {
   return { number: 0, cause: 0, createdAt: undefined, actor: '', spec: undefined, specVersion: 0, restored: 0, previousReplicas: undefined, networkNames: emptyMap, rollout: undefined, hasFailed: false, release: undefined, hasWaited: false, mark: undefined, outcome: 0, ...init };
@@ -11892,7 +11892,7 @@ export function readServiceRevision(r, end) {
   }
   return m;
 }
-export const ServiceRevision = messageType('docker.swarmkit.v1.ServiceRevision', createServiceRevision, writeServiceRevision, readServiceRevision);
+export const ServiceRevision = /* @__PURE__ */ messageType('docker.swarmkit.v1.ServiceRevision', createServiceRevision, writeServiceRevision, readServiceRevision);
 
 export function createListServiceRevisionsRequest(init) {
   return { serviceId: '', ...init };
@@ -11916,7 +11916,7 @@ export function readListServiceRevisionsRequest(r, end) {
   }
   return m;
 }
-export const ListServiceRevisionsRequest = messageType('docker.swarmkit.v1.ListServiceRevisionsRequest', createListServiceRevisionsRequest, writeListServiceRevisionsRequest, readListServiceRevisionsRequest);
+export const ListServiceRevisionsRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListServiceRevisionsRequest', createListServiceRevisionsRequest, writeListServiceRevisionsRequest, readListServiceRevisionsRequest);
 
 export function createListServiceRevisionsResponse(init) {
   return { revisions: emptyList, ...init };
@@ -11940,7 +11940,7 @@ export function readListServiceRevisionsResponse(r, end) {
   }
   return m;
 }
-export const ListServiceRevisionsResponse = messageType('docker.swarmkit.v1.ListServiceRevisionsResponse', createListServiceRevisionsResponse, writeListServiceRevisionsResponse, readListServiceRevisionsResponse);
+export const ListServiceRevisionsResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListServiceRevisionsResponse', createListServiceRevisionsResponse, writeListServiceRevisionsResponse, readListServiceRevisionsResponse);
 
 export function createGetRollbackSpecRequest(init) {
   return { serviceId: '', revision: 0, keepReplicas: false, replaceMissing: false, ...init };
@@ -11979,7 +11979,7 @@ export function readGetRollbackSpecRequest(r, end) {
   }
   return m;
 }
-export const GetRollbackSpecRequest = messageType('docker.swarmkit.v1.GetRollbackSpecRequest', createGetRollbackSpecRequest, writeGetRollbackSpecRequest, readGetRollbackSpecRequest);
+export const GetRollbackSpecRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetRollbackSpecRequest', createGetRollbackSpecRequest, writeGetRollbackSpecRequest, readGetRollbackSpecRequest);
 
 export function createGetRollbackSpecResponse(init) {
   return { spec: undefined, isCurrent: false, networkNames: emptyMap, ...init };
@@ -12026,7 +12026,7 @@ export function readGetRollbackSpecResponse(r, end) {
   }
   return m;
 }
-export const GetRollbackSpecResponse = messageType('docker.swarmkit.v1.GetRollbackSpecResponse', createGetRollbackSpecResponse, writeGetRollbackSpecResponse, readGetRollbackSpecResponse);
+export const GetRollbackSpecResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetRollbackSpecResponse', createGetRollbackSpecResponse, writeGetRollbackSpecResponse, readGetRollbackSpecResponse);
 
 export function createGetServiceExplanationRequest(init) {
   return { serviceId: '', ...init };
@@ -12050,7 +12050,7 @@ export function readGetServiceExplanationRequest(r, end) {
   }
   return m;
 }
-export const GetServiceExplanationRequest = messageType('docker.swarmkit.v1.GetServiceExplanationRequest', createGetServiceExplanationRequest, writeGetServiceExplanationRequest, readGetServiceExplanationRequest);
+export const GetServiceExplanationRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetServiceExplanationRequest', createGetServiceExplanationRequest, writeGetServiceExplanationRequest, readGetServiceExplanationRequest);
 
 export function createGetServiceExplanationResponse(init) {
   return { summary: '', problems: emptyList, ...init };
@@ -12079,7 +12079,7 @@ export function readGetServiceExplanationResponse(r, end) {
   }
   return m;
 }
-export const GetServiceExplanationResponse = messageType('docker.swarmkit.v1.GetServiceExplanationResponse', createGetServiceExplanationResponse, writeGetServiceExplanationResponse, readGetServiceExplanationResponse);
+export const GetServiceExplanationResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetServiceExplanationResponse', createGetServiceExplanationResponse, writeGetServiceExplanationResponse, readGetServiceExplanationResponse);
 
 export function createServiceProblem(init) {
   return { kind: '', needsAction: false, reason: '', taskCount: 0, tasks: emptyList, refusals: emptyList, hints: emptyList, ...init };
@@ -12133,7 +12133,7 @@ export function readServiceProblem(r, end) {
   }
   return m;
 }
-export const ServiceProblem = messageType('docker.swarmkit.v1.ServiceProblem', createServiceProblem, writeServiceProblem, readServiceProblem);
+export const ServiceProblem = /* @__PURE__ */ messageType('docker.swarmkit.v1.ServiceProblem', createServiceProblem, writeServiceProblem, readServiceProblem);
 
 export function createServiceProblemSubject(init) {
   return { id: '', name: '', detail: '', ...init };
@@ -12167,7 +12167,7 @@ export function readServiceProblemSubject(r, end) {
   }
   return m;
 }
-export const ServiceProblemSubject = messageType('docker.swarmkit.v1.ServiceProblem.Subject', createServiceProblemSubject, writeServiceProblemSubject, readServiceProblemSubject);
+export const ServiceProblemSubject = /* @__PURE__ */ messageType('docker.swarmkit.v1.ServiceProblem.Subject', createServiceProblemSubject, writeServiceProblemSubject, readServiceProblemSubject);
 
 export function createServiceProblemRefusal(init) {
   return { condition: '', reason: '', nodeCount: 0, onlyCount: 0, nodes: emptyList, ...init };
@@ -12211,7 +12211,7 @@ export function readServiceProblemRefusal(r, end) {
   }
   return m;
 }
-export const ServiceProblemRefusal = messageType('docker.swarmkit.v1.ServiceProblem.Refusal', createServiceProblemRefusal, writeServiceProblemRefusal, readServiceProblemRefusal);
+export const ServiceProblemRefusal = /* @__PURE__ */ messageType('docker.swarmkit.v1.ServiceProblem.Refusal', createServiceProblemRefusal, writeServiceProblemRefusal, readServiceProblemRefusal);
 
 export function createServiceProblemHint(init) {
   return { text: '', command: '', ...init };
@@ -12240,7 +12240,7 @@ export function readServiceProblemHint(r, end) {
   }
   return m;
 }
-export const ServiceProblemHint = messageType('docker.swarmkit.v1.ServiceProblem.Hint', createServiceProblemHint, writeServiceProblemHint, readServiceProblemHint);
+export const ServiceProblemHint = /* @__PURE__ */ messageType('docker.swarmkit.v1.ServiceProblem.Hint', createServiceProblemHint, writeServiceProblemHint, readServiceProblemHint);
 
 export function createMeta(init) {
   return { version: undefined, createdAt: undefined, updatedAt: undefined, createdVersion: 0, ...init };
@@ -12279,7 +12279,7 @@ export function readMeta(r, end) {
   }
   return m;
 }
-export const Meta = messageType('docker.swarmkit.v1.Meta', createMeta, writeMeta, readMeta);
+export const Meta = /* @__PURE__ */ messageType('docker.swarmkit.v1.Meta', createMeta, writeMeta, readMeta);
 
 export function createNode(init) {
   return { id: '', meta: undefined, spec: undefined, description: undefined, status: undefined, managerStatus: undefined, attachment: undefined, certificate: undefined, role: 0, attachments: emptyList, vxlanudpport: 0, gatewaySubnet: '', number: 0, cloneAddrs: emptyList, joinNetworks: emptyList, fitness: undefined, answersProbes: false, isFromBackup: false, ...init };
@@ -12388,7 +12388,7 @@ export function readNode(r, end) {
   }
   return m;
 }
-export const Node = messageType('docker.swarmkit.v1.Node', createNode, writeNode, readNode);
+export const Node = /* @__PURE__ */ messageType('docker.swarmkit.v1.Node', createNode, writeNode, readNode);
 
 export function createNodeFitness(init) {
   return { faults: emptyList, silentPeerIds: emptyList, ports: emptyList, chain: '', handicap: 0, isPreferred: false, failsHealth: false, standsAside: false, ...init };
@@ -12454,7 +12454,7 @@ export function readNodeFitness(r, end) {
   }
   return m;
 }
-export const NodeFitness = messageType('docker.swarmkit.v1.NodeFitness', createNodeFitness, writeNodeFitness, readNodeFitness);
+export const NodeFitness = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeFitness', createNodeFitness, writeNodeFitness, readNodeFitness);
 
 export function createService(init) {
   return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, runsInDocker: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, repeatedSpecVersion: undefined, unaskedLosses: emptyList, upstream: undefined, ...init };
@@ -12605,7 +12605,7 @@ export function readService(r, end) {
   }
   return m;
 }
-export const Service = messageType('docker.swarmkit.v1.Service', createService, writeService, readService);
+export const Service = /* @__PURE__ */ messageType('docker.swarmkit.v1.Service', createService, writeService, readService);
 
 export function createUpstreamStatus(init) {
   return { fronts: emptyList, listeners: emptyList, hasAnonymousVolumes: false, isLast: false, isCalled: false, ...init };
@@ -12649,7 +12649,7 @@ export function readUpstreamStatus(r, end) {
   }
   return m;
 }
-export const UpstreamStatus = messageType('docker.swarmkit.v1.UpstreamStatus', createUpstreamStatus, writeUpstreamStatus, readUpstreamStatus);
+export const UpstreamStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpstreamStatus', createUpstreamStatus, writeUpstreamStatus, readUpstreamStatus);
 
 export function createUnaskedLoss(init) {
   return { at: undefined, actor: '', mount: undefined, label: '', value: '', isAutomatic: false, ...init };
@@ -12698,7 +12698,7 @@ export function readUnaskedLoss(r, end) {
   }
   return m;
 }
-export const UnaskedLoss = messageType('docker.swarmkit.v1.UnaskedLoss', createUnaskedLoss, writeUnaskedLoss, readUnaskedLoss);
+export const UnaskedLoss = /* @__PURE__ */ messageType('docker.swarmkit.v1.UnaskedLoss', createUnaskedLoss, writeUnaskedLoss, readUnaskedLoss);
 
 export function createPrimaryStatus(init) {
   return { taskId: '', nodeId: '', isVacant: false, rivalIds: emptyList, unheardId: '', standbyIds: emptyList, replica: '', formerReplicas: emptyList, ...init };
@@ -12757,7 +12757,7 @@ export function readPrimaryStatus(r, end) {
   }
   return m;
 }
-export const PrimaryStatus = messageType('docker.swarmkit.v1.PrimaryStatus', createPrimaryStatus, writePrimaryStatus, readPrimaryStatus);
+export const PrimaryStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.PrimaryStatus', createPrimaryStatus, writePrimaryStatus, readPrimaryStatus);
 
 export function createEarlierRevision(init) {
   return { spec: undefined, specVersion: undefined, number: 0, ...init };
@@ -12791,7 +12791,7 @@ export function readEarlierRevision(r, end) {
   }
   return m;
 }
-export const EarlierRevision = messageType('docker.swarmkit.v1.EarlierRevision', createEarlierRevision, writeEarlierRevision, readEarlierRevision);
+export const EarlierRevision = /* @__PURE__ */ messageType('docker.swarmkit.v1.EarlierRevision', createEarlierRevision, writeEarlierRevision, readEarlierRevision);
 
 export function createDeploymentMark(init) {
   return { number: 0, restored: 0, removed: emptyList, ...init };
@@ -12825,7 +12825,7 @@ export function readDeploymentMark(r, end) {
   }
   return m;
 }
-export const DeploymentMark = messageType('docker.swarmkit.v1.DeploymentMark', createDeploymentMark, writeDeploymentMark, readDeploymentMark);
+export const DeploymentMark = /* @__PURE__ */ messageType('docker.swarmkit.v1.DeploymentMark', createDeploymentMark, writeDeploymentMark, readDeploymentMark);
 
 export function createDependenciesMet(init) {
   return { at: undefined, jobIteration: undefined, ...init };
@@ -12854,7 +12854,7 @@ export function readDependenciesMet(r, end) {
   }
   return m;
 }
-export const DependenciesMet = messageType('docker.swarmkit.v1.DependenciesMet', createDependenciesMet, writeDependenciesMet, readDependenciesMet);
+export const DependenciesMet = /* @__PURE__ */ messageType('docker.swarmkit.v1.DependenciesMet', createDependenciesMet, writeDependenciesMet, readDependenciesMet);
 
 export function createEndpoint(init) {
   return { spec: undefined, ports: emptyList, virtualIps: emptyList, ...init };
@@ -12888,7 +12888,7 @@ export function readEndpoint(r, end) {
   }
   return m;
 }
-export const Endpoint = messageType('docker.swarmkit.v1.Endpoint', createEndpoint, writeEndpoint, readEndpoint);
+export const Endpoint = /* @__PURE__ */ messageType('docker.swarmkit.v1.Endpoint', createEndpoint, writeEndpoint, readEndpoint);
 
 export function createEndpointVirtualIP(init) {
   return { networkId: '', addr: '', ...init };
@@ -12917,7 +12917,7 @@ export function readEndpointVirtualIP(r, end) {
   }
   return m;
 }
-export const EndpointVirtualIP = messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
+export const EndpointVirtualIP = /* @__PURE__ */ messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
   return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, probation: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, isIsolated: false, upstream: undefined, ...init };
@@ -13094,7 +13094,7 @@ export function readTask(r, end) {
   }
   return m;
 }
-export const Task = messageType('docker.swarmkit.v1.Task', createTask, writeTask, readTask);
+export const Task = /* @__PURE__ */ messageType('docker.swarmkit.v1.Task', createTask, writeTask, readTask);
 
 export function createTaskUpstream(init) {
   return { awaitedListeners: emptyList, ...init };
@@ -13118,7 +13118,7 @@ export function readTaskUpstream(r, end) {
   }
   return m;
 }
-export const TaskUpstream = messageType('docker.swarmkit.v1.TaskUpstream', createTaskUpstream, writeTaskUpstream, readTaskUpstream);
+export const TaskUpstream = /* @__PURE__ */ messageType('docker.swarmkit.v1.TaskUpstream', createTaskUpstream, writeTaskUpstream, readTaskUpstream);
 
 export function createTaskReplacement(init) {
   return { oldTaskId: '', handedOverAt: undefined, ...init };
@@ -13147,7 +13147,7 @@ export function readTaskReplacement(r, end) {
   }
   return m;
 }
-export const TaskReplacement = messageType('docker.swarmkit.v1.TaskReplacement', createTaskReplacement, writeTaskReplacement, readTaskReplacement);
+export const TaskReplacement = /* @__PURE__ */ messageType('docker.swarmkit.v1.TaskReplacement', createTaskReplacement, writeTaskReplacement, readTaskReplacement);
 
 export function createTaskDeparture(init) {
   return { beganAt: undefined, successorId: '', handedOverAt: undefined, problem: '', isStuck: false, ...init };
@@ -13191,7 +13191,7 @@ export function readTaskDeparture(r, end) {
   }
   return m;
 }
-export const TaskDeparture = messageType('docker.swarmkit.v1.TaskDeparture', createTaskDeparture, writeTaskDeparture, readTaskDeparture);
+export const TaskDeparture = /* @__PURE__ */ messageType('docker.swarmkit.v1.TaskDeparture', createTaskDeparture, writeTaskDeparture, readTaskDeparture);
 
 export function createNetworkAttachment(init) {
   return { network: undefined, addresses: emptyList, aliases: emptyList, driverAttachmentOpts: emptyMap, ...init };
@@ -13243,7 +13243,7 @@ export function readNetworkAttachment(r, end) {
   }
   return m;
 }
-export const NetworkAttachment = messageType('docker.swarmkit.v1.NetworkAttachment', createNetworkAttachment, writeNetworkAttachment, readNetworkAttachment);
+export const NetworkAttachment = /* @__PURE__ */ messageType('docker.swarmkit.v1.NetworkAttachment', createNetworkAttachment, writeNetworkAttachment, readNetworkAttachment);
 
 export function createNetwork(init) {
   return { id: '', meta: undefined, spec: undefined, driverState: undefined, ipam: undefined, pendingDelete: false, extra: undefined, ...init };
@@ -13297,7 +13297,7 @@ export function readNetwork(r, end) {
   }
   return m;
 }
-export const Network = messageType('docker.swarmkit.v1.Network', createNetwork, writeNetwork, readNetwork);
+export const Network = /* @__PURE__ */ messageType('docker.swarmkit.v1.Network', createNetwork, writeNetwork, readNetwork);
 
 export function createCluster(init) {
   return { id: '', meta: undefined, spec: undefined, rootCa: undefined, networkBootstrapKeys: emptyList, encryptionKeyLamportClock: 0, blacklistedCertificates: emptyMap, unlockKeys: emptyList, fips: false, defaultAddressPool: emptyList, subnetSize: 0, vxlanudpport: 0, formerHeartbeatPeriod: undefined, encryptsPublicTraffic: false, ...init };
@@ -13399,7 +13399,7 @@ export function readCluster(r, end) {
   }
   return m;
 }
-export const Cluster = messageType('docker.swarmkit.v1.Cluster', createCluster, writeCluster, readCluster);
+export const Cluster = /* @__PURE__ */ messageType('docker.swarmkit.v1.Cluster', createCluster, writeCluster, readCluster);
 
 export function createSecret(init) {
   return { id: '', meta: undefined, spec: undefined, internal: false, ...init };
@@ -13438,7 +13438,7 @@ export function readSecret(r, end) {
   }
   return m;
 }
-export const Secret = messageType('docker.swarmkit.v1.Secret', createSecret, writeSecret, readSecret);
+export const Secret = /* @__PURE__ */ messageType('docker.swarmkit.v1.Secret', createSecret, writeSecret, readSecret);
 
 export function createConfig(init) {
   return { id: '', meta: undefined, spec: undefined, ...init };
@@ -13472,7 +13472,7 @@ export function readConfig(r, end) {
   }
   return m;
 }
-export const Config = messageType('docker.swarmkit.v1.Config', createConfig, writeConfig, readConfig);
+export const Config = /* @__PURE__ */ messageType('docker.swarmkit.v1.Config', createConfig, writeConfig, readConfig);
 
 export function createResource(init) {
   return { id: '', meta: undefined, annotations: undefined, kind: '', payload: undefined, ...init };
@@ -13516,7 +13516,7 @@ export function readResource(r, end) {
   }
   return m;
 }
-export const Resource = messageType('docker.swarmkit.v1.Resource', createResource, writeResource, readResource);
+export const Resource = /* @__PURE__ */ messageType('docker.swarmkit.v1.Resource', createResource, writeResource, readResource);
 
 export function createExtension(init) {
   return { id: '', meta: undefined, annotations: undefined, description: '', ...init };
@@ -13555,7 +13555,7 @@ export function readExtension(r, end) {
   }
   return m;
 }
-export const Extension = messageType('docker.swarmkit.v1.Extension', createExtension, writeExtension, readExtension);
+export const Extension = /* @__PURE__ */ messageType('docker.swarmkit.v1.Extension', createExtension, writeExtension, readExtension);
 
 export function createVolume(init) {
   return { id: '', meta: undefined, spec: undefined, publishStatus: emptyList, volumeInfo: undefined, pendingDelete: false, ...init };
@@ -13604,7 +13604,7 @@ export function readVolume(r, end) {
   }
   return m;
 }
-export const Volume = messageType('docker.swarmkit.v1.Volume', createVolume, writeVolume, readVolume);
+export const Volume = /* @__PURE__ */ messageType('docker.swarmkit.v1.Volume', createVolume, writeVolume, readVolume);
 
 export function createClusterSpec(init) {
   return { annotations: undefined, acceptancePolicy: undefined, orchestration: undefined, raft: undefined, dispatcher: undefined, caConfig: undefined, taskDefaults: undefined, encryptionConfig: undefined, ...init };
@@ -13663,7 +13663,7 @@ export function readClusterSpec(r, end) {
   }
   return m;
 }
-export const ClusterSpec = messageType('docker.swarmkit.v1.ClusterSpec', createClusterSpec, writeClusterSpec, readClusterSpec);
+export const ClusterSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.ClusterSpec', createClusterSpec, writeClusterSpec, readClusterSpec);
 
 export function createAssignment(init) {
   return { task: undefined, secret: undefined, config: undefined, volume: undefined, ...init };
@@ -13702,7 +13702,7 @@ export function readAssignment(r, end) {
   }
   return m;
 }
-export const Assignment = messageType('docker.swarmkit.v1.Assignment', createAssignment, writeAssignment, readAssignment);
+export const Assignment = /* @__PURE__ */ messageType('docker.swarmkit.v1.Assignment', createAssignment, writeAssignment, readAssignment);
 
 export function createAssignmentChange(init) {
   return { assignment: undefined, action: 0, ...init };
@@ -13731,7 +13731,7 @@ export function readAssignmentChange(r, end) {
   }
   return m;
 }
-export const AssignmentChange = messageType('docker.swarmkit.v1.AssignmentChange', createAssignmentChange, writeAssignmentChange, readAssignmentChange);
+export const AssignmentChange = /* @__PURE__ */ messageType('docker.swarmkit.v1.AssignmentChange', createAssignmentChange, writeAssignmentChange, readAssignmentChange);
 
 export function createNodeStatus(init) {
   return { state: 0, message: '', addr: '', returnWithin: undefined, shutdownAt: undefined, isRefused: false, ...init };
@@ -13780,7 +13780,7 @@ export function readNodeStatus(r, end) {
   }
   return m;
 }
-export const NodeStatus = messageType('docker.swarmkit.v1.NodeStatus', createNodeStatus, writeNodeStatus, readNodeStatus);
+export const NodeStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeStatus', createNodeStatus, writeNodeStatus, readNodeStatus);
 
 export function createUpdateStatus(init) {
   return { state: 0, startedAt: undefined, completedAt: undefined, message: '', completedVersion: 0, reason: undefined, ...init };
@@ -13829,7 +13829,7 @@ export function readUpdateStatus(r, end) {
   }
   return m;
 }
-export const UpdateStatus = messageType('docker.swarmkit.v1.UpdateStatus', createUpdateStatus, writeUpdateStatus, readUpdateStatus);
+export const UpdateStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateStatus', createUpdateStatus, writeUpdateStatus, readUpdateStatus);
 
 export function createUpdateReason(init) {
   return { summary: '', failedTaskId: '', hasStoppedFirst: false, wait: '', waitCode: '', ...init };
@@ -13873,7 +13873,7 @@ export function readUpdateReason(r, end) {
   }
   return m;
 }
-export const UpdateReason = messageType('docker.swarmkit.v1.UpdateReason', createUpdateReason, writeUpdateReason, readUpdateReason);
+export const UpdateReason = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateReason', createUpdateReason, writeUpdateReason, readUpdateReason);
 
 export function createAcceptancePolicy(init) {
   return { policies: emptyList, ...init };
@@ -13897,7 +13897,7 @@ export function readAcceptancePolicy(r, end) {
   }
   return m;
 }
-export const AcceptancePolicy = messageType('docker.swarmkit.v1.AcceptancePolicy', createAcceptancePolicy, writeAcceptancePolicy, readAcceptancePolicy);
+export const AcceptancePolicy = /* @__PURE__ */ messageType('docker.swarmkit.v1.AcceptancePolicy', createAcceptancePolicy, writeAcceptancePolicy, readAcceptancePolicy);
 
 export function createAcceptancePolicyRoleAdmissionPolicy(init) {
   return { role: 0, autoaccept: false, secret: undefined, ...init };
@@ -13931,7 +13931,7 @@ export function readAcceptancePolicyRoleAdmissionPolicy(r, end) {
   }
   return m;
 }
-export const AcceptancePolicyRoleAdmissionPolicy = messageType('docker.swarmkit.v1.AcceptancePolicy.RoleAdmissionPolicy', createAcceptancePolicyRoleAdmissionPolicy, writeAcceptancePolicyRoleAdmissionPolicy, readAcceptancePolicyRoleAdmissionPolicy);
+export const AcceptancePolicyRoleAdmissionPolicy = /* @__PURE__ */ messageType('docker.swarmkit.v1.AcceptancePolicy.RoleAdmissionPolicy', createAcceptancePolicyRoleAdmissionPolicy, writeAcceptancePolicyRoleAdmissionPolicy, readAcceptancePolicyRoleAdmissionPolicy);
 
 export function createAcceptancePolicyRoleAdmissionPolicySecret(init) {
   return { data: emptyBytes, alg: '', ...init };
@@ -13960,7 +13960,7 @@ export function readAcceptancePolicyRoleAdmissionPolicySecret(r, end) {
   }
   return m;
 }
-export const AcceptancePolicyRoleAdmissionPolicySecret = messageType('docker.swarmkit.v1.AcceptancePolicy.RoleAdmissionPolicy.Secret', createAcceptancePolicyRoleAdmissionPolicySecret, writeAcceptancePolicyRoleAdmissionPolicySecret, readAcceptancePolicyRoleAdmissionPolicySecret);
+export const AcceptancePolicyRoleAdmissionPolicySecret = /* @__PURE__ */ messageType('docker.swarmkit.v1.AcceptancePolicy.RoleAdmissionPolicy.Secret', createAcceptancePolicyRoleAdmissionPolicySecret, writeAcceptancePolicyRoleAdmissionPolicySecret, readAcceptancePolicyRoleAdmissionPolicySecret);
 
 export function createCAConfig(init) {
   return { nodeCertExpiry: undefined, externalCas: emptyList, signingCaCert: emptyBytes, signingCaKey: emptyBytes, forceRotate: 0, ...init };
@@ -14004,7 +14004,7 @@ export function readCAConfig(r, end) {
   }
   return m;
 }
-export const CAConfig = messageType('docker.swarmkit.v1.CAConfig', createCAConfig, writeCAConfig, readCAConfig);
+export const CAConfig = /* @__PURE__ */ messageType('docker.swarmkit.v1.CAConfig', createCAConfig, writeCAConfig, readCAConfig);
 
 export function createOrchestrationConfig(init) {
   return { taskHistoryRetentionLimit: 0, ...init };
@@ -14028,7 +14028,7 @@ export function readOrchestrationConfig(r, end) {
   }
   return m;
 }
-export const OrchestrationConfig = messageType('docker.swarmkit.v1.OrchestrationConfig', createOrchestrationConfig, writeOrchestrationConfig, readOrchestrationConfig);
+export const OrchestrationConfig = /* @__PURE__ */ messageType('docker.swarmkit.v1.OrchestrationConfig', createOrchestrationConfig, writeOrchestrationConfig, readOrchestrationConfig);
 
 export function createTaskDefaults(init) {
   return { logDriver: undefined, ...init };
@@ -14052,7 +14052,7 @@ export function readTaskDefaults(r, end) {
   }
   return m;
 }
-export const TaskDefaults = messageType('docker.swarmkit.v1.TaskDefaults', createTaskDefaults, writeTaskDefaults, readTaskDefaults);
+export const TaskDefaults = /* @__PURE__ */ messageType('docker.swarmkit.v1.TaskDefaults', createTaskDefaults, writeTaskDefaults, readTaskDefaults);
 
 export function createDispatcherConfig(init) {
   return { heartbeatPeriod: undefined, isObeyed: false, ...init };
@@ -14081,7 +14081,7 @@ export function readDispatcherConfig(r, end) {
   }
   return m;
 }
-export const DispatcherConfig = messageType('docker.swarmkit.v1.DispatcherConfig', createDispatcherConfig, writeDispatcherConfig, readDispatcherConfig);
+export const DispatcherConfig = /* @__PURE__ */ messageType('docker.swarmkit.v1.DispatcherConfig', createDispatcherConfig, writeDispatcherConfig, readDispatcherConfig);
 
 export function createRaftConfig(init) {
   return { snapshotInterval: 0, keepOldSnapshots: 0, logEntriesForSlowFollowers: 0, heartbeatTick: 0, electionTick: 0, ...init };
@@ -14125,7 +14125,7 @@ export function readRaftConfig(r, end) {
   }
   return m;
 }
-export const RaftConfig = messageType('docker.swarmkit.v1.RaftConfig', createRaftConfig, writeRaftConfig, readRaftConfig);
+export const RaftConfig = /* @__PURE__ */ messageType('docker.swarmkit.v1.RaftConfig', createRaftConfig, writeRaftConfig, readRaftConfig);
 
 export function createEncryptionConfig(init) {
   return { autoLockManagers: false, ...init };
@@ -14149,7 +14149,7 @@ export function readEncryptionConfig(r, end) {
   }
   return m;
 }
-export const EncryptionConfig = messageType('docker.swarmkit.v1.EncryptionConfig', createEncryptionConfig, writeEncryptionConfig, readEncryptionConfig);
+export const EncryptionConfig = /* @__PURE__ */ messageType('docker.swarmkit.v1.EncryptionConfig', createEncryptionConfig, writeEncryptionConfig, readEncryptionConfig);
 
 export function createRootCA(init) {
   return { caKey: emptyBytes, caCert: emptyBytes, caCertHash: '', joinTokens: undefined, rootRotation: undefined, lastForcedRotation: 0, ...init };
@@ -14198,7 +14198,7 @@ export function readRootCA(r, end) {
   }
   return m;
 }
-export const RootCA = messageType('docker.swarmkit.v1.RootCA', createRootCA, writeRootCA, readRootCA);
+export const RootCA = /* @__PURE__ */ messageType('docker.swarmkit.v1.RootCA', createRootCA, writeRootCA, readRootCA);
 
 export function createManagerStatus(init) {
   return { raftId: 0, addr: '', leader: false, reachability: 0, isCatchingUp: false, ...init };
@@ -14242,7 +14242,7 @@ export function readManagerStatus(r, end) {
   }
   return m;
 }
-export const ManagerStatus = messageType('docker.swarmkit.v1.ManagerStatus', createManagerStatus, writeManagerStatus, readManagerStatus);
+export const ManagerStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.ManagerStatus', createManagerStatus, writeManagerStatus, readManagerStatus);
 
 export function createBlacklistedCertificate(init) {
   return { expiry: undefined, ...init };
@@ -14266,7 +14266,7 @@ export function readBlacklistedCertificate(r, end) {
   }
   return m;
 }
-export const BlacklistedCertificate = messageType('docker.swarmkit.v1.BlacklistedCertificate', createBlacklistedCertificate, writeBlacklistedCertificate, readBlacklistedCertificate);
+export const BlacklistedCertificate = /* @__PURE__ */ messageType('docker.swarmkit.v1.BlacklistedCertificate', createBlacklistedCertificate, writeBlacklistedCertificate, readBlacklistedCertificate);
 
 export function createJobStatus(init) {
   return { jobIteration: undefined, lastExecution: undefined, schedule: undefined, ...init };
@@ -14300,7 +14300,7 @@ export function readJobStatus(r, end) {
   }
   return m;
 }
-export const JobStatus = messageType('docker.swarmkit.v1.JobStatus', createJobStatus, writeJobStatus, readJobStatus);
+export const JobStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.JobStatus', createJobStatus, writeJobStatus, readJobStatus);
 
 export function createJobSchedule(init) {
   return { decidedUntil: undefined, finishedAt: undefined, completedTasks: 0, failedTasks: 0, skippedAt: undefined, skipReason: '', recentSkips: emptyList, succeededAt: undefined, ...init };
@@ -14366,7 +14366,7 @@ export function readJobSchedule(r, end) {
   }
   return m;
 }
-export const JobSchedule = messageType('docker.swarmkit.v1.JobSchedule', createJobSchedule, writeJobSchedule, readJobSchedule);
+export const JobSchedule = /* @__PURE__ */ messageType('docker.swarmkit.v1.JobSchedule', createJobSchedule, writeJobSchedule, readJobSchedule);
 
 export function createVolumePublishStatus(init) {
   return { nodeId: '', state: 0, publishContext: emptyMap, message: '', ...init };
@@ -14418,7 +14418,7 @@ export function readVolumePublishStatus(r, end) {
   }
   return m;
 }
-export const VolumePublishStatus = messageType('docker.swarmkit.v1.VolumePublishStatus', createVolumePublishStatus, writeVolumePublishStatus, readVolumePublishStatus);
+export const VolumePublishStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumePublishStatus', createVolumePublishStatus, writeVolumePublishStatus, readVolumePublishStatus);
 
 export function createVolumeInfo(init) {
   return { capacityBytes: 0, volumeContext: emptyMap, volumeId: '', accessibleTopology: emptyList, ...init };
@@ -14470,7 +14470,7 @@ export function readVolumeInfo(r, end) {
   }
   return m;
 }
-export const VolumeInfo = messageType('docker.swarmkit.v1.VolumeInfo', createVolumeInfo, writeVolumeInfo, readVolumeInfo);
+export const VolumeInfo = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeInfo', createVolumeInfo, writeVolumeInfo, readVolumeInfo);
 
 export function createVolumeAssignment(init) {
   return { id: '', volumeId: '', driver: undefined, volumeContext: emptyMap, publishContext: emptyMap, accessMode: undefined, secrets: emptyList, ...init };
@@ -14550,7 +14550,7 @@ export function readVolumeAssignment(r, end) {
   }
   return m;
 }
-export const VolumeAssignment = messageType('docker.swarmkit.v1.VolumeAssignment', createVolumeAssignment, writeVolumeAssignment, readVolumeAssignment);
+export const VolumeAssignment = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeAssignment', createVolumeAssignment, writeVolumeAssignment, readVolumeAssignment);
 
 export function createVolumeAttachment(init) {
   return { id: '', source: '', target: '', ...init };
@@ -14584,7 +14584,7 @@ export function readVolumeAttachment(r, end) {
   }
   return m;
 }
-export const VolumeAttachment = messageType('docker.swarmkit.v1.VolumeAttachment', createVolumeAttachment, writeVolumeAttachment, readVolumeAttachment);
+export const VolumeAttachment = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeAttachment', createVolumeAttachment, writeVolumeAttachment, readVolumeAttachment);
 
 export function createObject(init) {
   return { node: undefined, service: undefined, network: undefined, task: undefined, cluster: undefined, secret: undefined, resource: undefined, extension: undefined, config: undefined, volume: undefined, ...init };
@@ -14653,7 +14653,7 @@ export function readObject(r, end) {
   }
   return m;
 }
-export const Object = messageType('docker.swarmkit.v1.Object', createObject, writeObject, readObject);
+export const Object = /* @__PURE__ */ messageType('docker.swarmkit.v1.Object', createObject, writeObject, readObject);
 
 export function createFollowStatus(init) {
   return { image: '', digest: '', foundAt: undefined, failedDigests: emptyList, problem: '', retryAt: undefined, ...init };
@@ -14702,7 +14702,7 @@ export function readFollowStatus(r, end) {
   }
   return m;
 }
-export const FollowStatus = messageType('docker.swarmkit.v1.FollowStatus', createFollowStatus, writeFollowStatus, readFollowStatus);
+export const FollowStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.FollowStatus', createFollowStatus, writeFollowStatus, readFollowStatus);
 
 export function createReleaseStatus(init) {
   return { state: 0, revision: 0, canarySpecVersion: undefined, stableSpecVersion: undefined, stableRevision: 0, step: 0, percent: 0, stepStartedAt: undefined, message: '', previewToken: '', verdict: undefined, isSideBySide: false, oldestSpecVersion: undefined, abortSpecVersion: undefined, stepVersion: undefined, ...init };
@@ -14796,7 +14796,7 @@ export function readReleaseStatus(r, end) {
   }
   return m;
 }
-export const ReleaseStatus = messageType('docker.swarmkit.v1.ReleaseStatus', createReleaseStatus, writeReleaseStatus, readReleaseStatus);
+export const ReleaseStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.ReleaseStatus', createReleaseStatus, writeReleaseStatus, readReleaseStatus);
 
 export function createReleaseVerdict(init) {
   return { result: 0, step: 0, message: '', canary: undefined, stable: undefined, isSuspect: false, ...init };
@@ -14845,7 +14845,7 @@ export function readReleaseVerdict(r, end) {
   }
   return m;
 }
-export const ReleaseVerdict = messageType('docker.swarmkit.v1.ReleaseVerdict', createReleaseVerdict, writeReleaseVerdict, readReleaseVerdict);
+export const ReleaseVerdict = /* @__PURE__ */ messageType('docker.swarmkit.v1.ReleaseVerdict', createReleaseVerdict, writeReleaseVerdict, readReleaseVerdict);
 
 export function createReleaseFigures(init) {
   return { requests: 0, errors: 0, meanLatencyMs: 0, unanswered: 0, ...init };
@@ -14884,7 +14884,7 @@ export function readReleaseFigures(r, end) {
   }
   return m;
 }
-export const ReleaseFigures = messageType('docker.swarmkit.v1.ReleaseFigures', createReleaseFigures, writeReleaseFigures, readReleaseFigures);
+export const ReleaseFigures = /* @__PURE__ */ messageType('docker.swarmkit.v1.ReleaseFigures', createReleaseFigures, writeReleaseFigures, readReleaseFigures);
 
 export function createAutoscaleStatus(init) {
   return { replicas: 0, scaledAt: undefined, reason: '', problem: '', ...init };
@@ -14923,7 +14923,7 @@ export function readAutoscaleStatus(r, end) {
   }
   return m;
 }
-export const AutoscaleStatus = messageType('docker.swarmkit.v1.AutoscaleStatus', createAutoscaleStatus, writeAutoscaleStatus, readAutoscaleStatus);
+export const AutoscaleStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.AutoscaleStatus', createAutoscaleStatus, writeAutoscaleStatus, readAutoscaleStatus);
 
 export function createRebalanceStatus(init) {
   return { state: 0, automatic: false, parallelism: 0, startedAt: undefined, finishedAt: undefined, moves: emptyList, moved: 0, movedAt: undefined, failures: emptyList, message: '', ...init };
@@ -14992,7 +14992,7 @@ export function readRebalanceStatus(r, end) {
   }
   return m;
 }
-export const RebalanceStatus = messageType('docker.swarmkit.v1.RebalanceStatus', createRebalanceStatus, writeRebalanceStatus, readRebalanceStatus);
+export const RebalanceStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.RebalanceStatus', createRebalanceStatus, writeRebalanceStatus, readRebalanceStatus);
 
 export function createTaskMove(init) {
   return { taskId: '', slot: 0, fromNodeId: '', toNodeId: '', err: '', ...init };
@@ -15036,7 +15036,7 @@ export function readTaskMove(r, end) {
   }
   return m;
 }
-export const TaskMove = messageType('docker.swarmkit.v1.TaskMove', createTaskMove, writeTaskMove, readTaskMove);
+export const TaskMove = /* @__PURE__ */ messageType('docker.swarmkit.v1.TaskMove', createTaskMove, writeTaskMove, readTaskMove);
 
 export function createRebalanceServiceRequest(init) {
   return { serviceId: '', parallelism: 0, cancel: false, ...init };
@@ -15070,7 +15070,7 @@ export function readRebalanceServiceRequest(r, end) {
   }
   return m;
 }
-export const RebalanceServiceRequest = messageType('docker.swarmkit.v1.RebalanceServiceRequest', createRebalanceServiceRequest, writeRebalanceServiceRequest, readRebalanceServiceRequest);
+export const RebalanceServiceRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RebalanceServiceRequest', createRebalanceServiceRequest, writeRebalanceServiceRequest, readRebalanceServiceRequest);
 
 export function createRebalanceServiceResponse(init) {
   return { status: undefined, ...init };
@@ -15094,7 +15094,7 @@ export function readRebalanceServiceResponse(r, end) {
   }
   return m;
 }
-export const RebalanceServiceResponse = messageType('docker.swarmkit.v1.RebalanceServiceResponse', createRebalanceServiceResponse, writeRebalanceServiceResponse, readRebalanceServiceResponse);
+export const RebalanceServiceResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RebalanceServiceResponse', createRebalanceServiceResponse, writeRebalanceServiceResponse, readRebalanceServiceResponse);
 
 export function createGetRebalancePlanRequest(init) {
   return { serviceId: '', ...init };
@@ -15118,7 +15118,7 @@ export function readGetRebalancePlanRequest(r, end) {
   }
   return m;
 }
-export const GetRebalancePlanRequest = messageType('docker.swarmkit.v1.GetRebalancePlanRequest', createGetRebalancePlanRequest, writeGetRebalancePlanRequest, readGetRebalancePlanRequest);
+export const GetRebalancePlanRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetRebalancePlanRequest', createGetRebalancePlanRequest, writeGetRebalancePlanRequest, readGetRebalancePlanRequest);
 
 export function createGetRebalancePlanResponse(init) {
   return { moves: emptyList, truncated: false, ...init };
@@ -15147,7 +15147,7 @@ export function readGetRebalancePlanResponse(r, end) {
   }
   return m;
 }
-export const GetRebalancePlanResponse = messageType('docker.swarmkit.v1.GetRebalancePlanResponse', createGetRebalancePlanResponse, writeGetRebalancePlanResponse, readGetRebalancePlanResponse);
+export const GetRebalancePlanResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetRebalancePlanResponse', createGetRebalancePlanResponse, writeGetRebalancePlanResponse, readGetRebalancePlanResponse);
 
 export function createReplicaVolumes(init) {
   return { serviceName: '', replica: '', places: emptyList, formerTaskIds: emptyList, lastReset: undefined, ...init };
@@ -15191,7 +15191,7 @@ export function readReplicaVolumes(r, end) {
   }
   return m;
 }
-export const ReplicaVolumes = messageType('docker.swarmkit.v1.ReplicaVolumes', createReplicaVolumes, writeReplicaVolumes, readReplicaVolumes);
+export const ReplicaVolumes = /* @__PURE__ */ messageType('docker.swarmkit.v1.ReplicaVolumes', createReplicaVolumes, writeReplicaVolumes, readReplicaVolumes);
 
 export function createVolumePlace(init) {
   return { name: '', nodeId: '', hostname: '', state: 0, taskId: '', createdAt: undefined, outdatedRemoval: undefined, createdMs: 0, folderKind: '', ...init };
@@ -15255,7 +15255,7 @@ export function readVolumePlace(r, end) {
   }
   return m;
 }
-export const VolumePlace = messageType('docker.swarmkit.v1.VolumePlace', createVolumePlace, writeVolumePlace, readVolumePlace);
+export const VolumePlace = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumePlace', createVolumePlace, writeVolumePlace, readVolumePlace);
 
 export function createVolumeReset(init) {
   return { taskId: '', volume: '', message: '', ...init };
@@ -15289,7 +15289,7 @@ export function readVolumeReset(r, end) {
   }
   return m;
 }
-export const VolumeReset = messageType('docker.swarmkit.v1.VolumeReset', createVolumeReset, writeVolumeReset, readVolumeReset);
+export const VolumeReset = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeReset', createVolumeReset, writeVolumeReset, readVolumeReset);
 
 export function createTaskVolumes(init) {
   return { expected: emptyList, unapproved: emptyList, note: '', mayLeave: false, shares: emptyList, ...init };
@@ -15333,7 +15333,7 @@ export function readTaskVolumes(r, end) {
   }
   return m;
 }
-export const TaskVolumes = messageType('docker.swarmkit.v1.TaskVolumes', createTaskVolumes, writeTaskVolumes, readTaskVolumes);
+export const TaskVolumes = /* @__PURE__ */ messageType('docker.swarmkit.v1.TaskVolumes', createTaskVolumes, writeTaskVolumes, readTaskVolumes);
 
 export function createUseVolumeRequest(init) {
   return { name: '', node: '', fromNode: '', ...init };
@@ -15367,7 +15367,7 @@ export function readUseVolumeRequest(r, end) {
   }
   return m;
 }
-export const UseVolumeRequest = messageType('docker.swarmkit.v1.UseVolumeRequest', createUseVolumeRequest, writeUseVolumeRequest, readUseVolumeRequest);
+export const UseVolumeRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.UseVolumeRequest', createUseVolumeRequest, writeUseVolumeRequest, readUseVolumeRequest);
 
 export function createAbandonVolumeRequest(init) {
   return { name: '', fromNode: '', onlyUnwritten: false, ...init };
@@ -15401,7 +15401,7 @@ export function readAbandonVolumeRequest(r, end) {
   }
   return m;
 }
-export const AbandonVolumeRequest = messageType('docker.swarmkit.v1.AbandonVolumeRequest', createAbandonVolumeRequest, writeAbandonVolumeRequest, readAbandonVolumeRequest);
+export const AbandonVolumeRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.AbandonVolumeRequest', createAbandonVolumeRequest, writeAbandonVolumeRequest, readAbandonVolumeRequest);
 
 export function createLeftVolumes(init) {
   return { replicas: emptyList, names: emptyList, hostname: '', ...init };
@@ -15435,7 +15435,7 @@ export function readLeftVolumes(r, end) {
   }
   return m;
 }
-export const LeftVolumes = messageType('docker.swarmkit.v1.LeftVolumes', createLeftVolumes, writeLeftVolumes, readLeftVolumes);
+export const LeftVolumes = /* @__PURE__ */ messageType('docker.swarmkit.v1.LeftVolumes', createLeftVolumes, writeLeftVolumes, readLeftVolumes);
 
 export function createUnapprovedVolumes(init) {
   return { sources: emptyList, ...init };
@@ -15459,7 +15459,7 @@ export function readUnapprovedVolumes(r, end) {
   }
   return m;
 }
-export const UnapprovedVolumes = messageType('docker.swarmkit.v1.UnapprovedVolumes', createUnapprovedVolumes, writeUnapprovedVolumes, readUnapprovedVolumes);
+export const UnapprovedVolumes = /* @__PURE__ */ messageType('docker.swarmkit.v1.UnapprovedVolumes', createUnapprovedVolumes, writeUnapprovedVolumes, readUnapprovedVolumes);
 
 export function createAcceptedDiscard(init) {
   return { path: '', actor: '', at: undefined, repository: '', formerContainer: '', endVersion: 0, firstVersion: 0, taskIds: emptyList, ...init };
@@ -15518,7 +15518,7 @@ export function readAcceptedDiscard(r, end) {
   }
   return m;
 }
-export const AcceptedDiscard = messageType('docker.swarmkit.v1.AcceptedDiscard', createAcceptedDiscard, writeAcceptedDiscard, readAcceptedDiscard);
+export const AcceptedDiscard = /* @__PURE__ */ messageType('docker.swarmkit.v1.AcceptedDiscard', createAcceptedDiscard, writeAcceptedDiscard, readAcceptedDiscard);
 
 export function createAcceptedDiscards(init) {
   return { consents: emptyList, ...init };
@@ -15542,7 +15542,7 @@ export function readAcceptedDiscards(r, end) {
   }
   return m;
 }
-export const AcceptedDiscards = messageType('docker.swarmkit.v1.AcceptedDiscards', createAcceptedDiscards, writeAcceptedDiscards, readAcceptedDiscards);
+export const AcceptedDiscards = /* @__PURE__ */ messageType('docker.swarmkit.v1.AcceptedDiscards', createAcceptedDiscards, writeAcceptedDiscards, readAcceptedDiscards);
 
 export function createAcceptDiscardsRequest(init) {
   return { serviceId: '', paths: emptyList, taskIds: emptyList, ...init };
@@ -15576,7 +15576,7 @@ export function readAcceptDiscardsRequest(r, end) {
   }
   return m;
 }
-export const AcceptDiscardsRequest = messageType('docker.swarmkit.v1.AcceptDiscardsRequest', createAcceptDiscardsRequest, writeAcceptDiscardsRequest, readAcceptDiscardsRequest);
+export const AcceptDiscardsRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.AcceptDiscardsRequest', createAcceptDiscardsRequest, writeAcceptDiscardsRequest, readAcceptDiscardsRequest);
 
 export function createVolumeRights(init) {
   return { shared: emptyList, keepsSpec: false, ...init };
@@ -15605,7 +15605,7 @@ export function readVolumeRights(r, end) {
   }
   return m;
 }
-export const VolumeRights = messageType('docker.swarmkit.v1.VolumeRights', createVolumeRights, writeVolumeRights, readVolumeRights);
+export const VolumeRights = /* @__PURE__ */ messageType('docker.swarmkit.v1.VolumeRights', createVolumeRights, writeVolumeRights, readVolumeRights);
 
 export function createHostCertificate(init) {
   return { host: '', issuer: 0, chain: '', key: '', notBefore: undefined, notAfter: undefined, error: '', challenge: undefined, source: '', unroutedAt: undefined, acme: undefined, renewal: undefined, move: undefined, ...init };
@@ -15689,7 +15689,7 @@ export function readHostCertificate(r, end) {
   }
   return m;
 }
-export const HostCertificate = messageType('docker.swarmkit.v1.HostCertificate', createHostCertificate, writeHostCertificate, readHostCertificate);
+export const HostCertificate = /* @__PURE__ */ messageType('docker.swarmkit.v1.HostCertificate', createHostCertificate, writeHostCertificate, readHostCertificate);
 
 export function createHostMove(init) {
   return { paths: emptyList, ...init };
@@ -15713,7 +15713,7 @@ export function readHostMove(r, end) {
   }
   return m;
 }
-export const HostMove = messageType('docker.swarmkit.v1.HostMove', createHostMove, writeHostMove, readHostMove);
+export const HostMove = /* @__PURE__ */ messageType('docker.swarmkit.v1.HostMove', createHostMove, writeHostMove, readHostMove);
 
 export function createAcmeProgress(init) {
   return { settingsDigest: '', failures: 0, retryAt: undefined, limitedBy: '', order: undefined, record: undefined, unreachableAt: undefined, ...init };
@@ -15767,7 +15767,7 @@ export function readAcmeProgress(r, end) {
   }
   return m;
 }
-export const AcmeProgress = messageType('docker.swarmkit.v1.AcmeProgress', createAcmeProgress, writeAcmeProgress, readAcmeProgress);
+export const AcmeProgress = /* @__PURE__ */ messageType('docker.swarmkit.v1.AcmeProgress', createAcmeProgress, writeAcmeProgress, readAcmeProgress);
 
 export function createAcmeOrder(init) {
   return { url: '', key: '', accountUrl: '', ...init };
@@ -15801,7 +15801,7 @@ export function readAcmeOrder(r, end) {
   }
   return m;
 }
-export const AcmeOrder = messageType('docker.swarmkit.v1.AcmeOrder', createAcmeOrder, writeAcmeOrder, readAcmeOrder);
+export const AcmeOrder = /* @__PURE__ */ messageType('docker.swarmkit.v1.AcmeOrder', createAcmeOrder, writeAcmeOrder, readAcmeOrder);
 
 export function createDnsChallenge(init) {
   return { name: '', value: '', ...init };
@@ -15830,7 +15830,7 @@ export function readDnsChallenge(r, end) {
   }
   return m;
 }
-export const DnsChallenge = messageType('docker.swarmkit.v1.DnsChallenge', createDnsChallenge, writeDnsChallenge, readDnsChallenge);
+export const DnsChallenge = /* @__PURE__ */ messageType('docker.swarmkit.v1.DnsChallenge', createDnsChallenge, writeDnsChallenge, readDnsChallenge);
 
 export function createRenewal(init) {
   return { dueAt: undefined, askAt: undefined, ...init };
@@ -15859,7 +15859,7 @@ export function readRenewal(r, end) {
   }
   return m;
 }
-export const Renewal = messageType('docker.swarmkit.v1.Renewal', createRenewal, writeRenewal, readRenewal);
+export const Renewal = /* @__PURE__ */ messageType('docker.swarmkit.v1.Renewal', createRenewal, writeRenewal, readRenewal);
 
 export function createAcmeAccount(init) {
   return { directory: '', key: '', url: '', email: '', ...init };
@@ -15898,7 +15898,7 @@ export function readAcmeAccount(r, end) {
   }
   return m;
 }
-export const AcmeAccount = messageType('docker.swarmkit.v1.AcmeAccount', createAcmeAccount, writeAcmeAccount, readAcmeAccount);
+export const AcmeAccount = /* @__PURE__ */ messageType('docker.swarmkit.v1.AcmeAccount', createAcmeAccount, writeAcmeAccount, readAcmeAccount);
 
 export function createRouteAuthority(init) {
   return { certPem: '', keyPem: '', ...init };
@@ -15927,7 +15927,7 @@ export function readRouteAuthority(r, end) {
   }
   return m;
 }
-export const RouteAuthority = messageType('docker.swarmkit.v1.RouteAuthority', createRouteAuthority, writeRouteAuthority, readRouteAuthority);
+export const RouteAuthority = /* @__PURE__ */ messageType('docker.swarmkit.v1.RouteAuthority', createRouteAuthority, writeRouteAuthority, readRouteAuthority);
 
 export function createHttpChallenge(init) {
   return { token: '', answer: '', ...init };
@@ -15956,7 +15956,7 @@ export function readHttpChallenge(r, end) {
   }
   return m;
 }
-export const HttpChallenge = messageType('docker.swarmkit.v1.HttpChallenge', createHttpChallenge, writeHttpChallenge, readHttpChallenge);
+export const HttpChallenge = /* @__PURE__ */ messageType('docker.swarmkit.v1.HttpChallenge', createHttpChallenge, writeHttpChallenge, readHttpChallenge);
 
 export function createListRoutesRequest(init) {
   return { ...init };
@@ -15975,7 +15975,7 @@ export function readListRoutesRequest(r, end) {
   }
   return m;
 }
-export const ListRoutesRequest = messageType('docker.swarmkit.v1.ListRoutesRequest', createListRoutesRequest, writeListRoutesRequest, readListRoutesRequest);
+export const ListRoutesRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListRoutesRequest', createListRoutesRequest, writeListRoutesRequest, readListRoutesRequest);
 
 export function createListRoutesResponse(init) {
   return { routes: emptyList, nodes: emptyList, ...init };
@@ -16004,7 +16004,7 @@ export function readListRoutesResponse(r, end) {
   }
   return m;
 }
-export const ListRoutesResponse = messageType('docker.swarmkit.v1.ListRoutesResponse', createListRoutesResponse, writeListRoutesResponse, readListRoutesResponse);
+export const ListRoutesResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListRoutesResponse', createListRoutesResponse, writeListRoutesResponse, readListRoutesResponse);
 
 export function createRouteStatus(init) {
   return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: emptyList, options: emptyList, isWaiting: false, laggingNodes: emptyList, ...init };
@@ -16093,7 +16093,7 @@ export function readRouteStatus(r, end) {
   }
   return m;
 }
-export const RouteStatus = messageType('docker.swarmkit.v1.RouteStatus', createRouteStatus, writeRouteStatus, readRouteStatus);
+export const RouteStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.RouteStatus', createRouteStatus, writeRouteStatus, readRouteStatus);
 
 export function createCertificateStatus(init) {
   return { issuer: 0, notAfter: undefined, source: '', ...init };
@@ -16127,7 +16127,7 @@ export function readCertificateStatus(r, end) {
   }
   return m;
 }
-export const CertificateStatus = messageType('docker.swarmkit.v1.CertificateStatus', createCertificateStatus, writeCertificateStatus, readCertificateStatus);
+export const CertificateStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.CertificateStatus', createCertificateStatus, writeCertificateStatus, readCertificateStatus);
 
 export function createRouteTraffic(init) {
   return { revision: 0, isCanary: false, requestsPerSecond: 0, errorsPerSecond: 0, meanLatencyMs: 0, ...init };
@@ -16171,7 +16171,7 @@ export function readRouteTraffic(r, end) {
   }
   return m;
 }
-export const RouteTraffic = messageType('docker.swarmkit.v1.RouteTraffic', createRouteTraffic, writeRouteTraffic, readRouteTraffic);
+export const RouteTraffic = /* @__PURE__ */ messageType('docker.swarmkit.v1.RouteTraffic', createRouteTraffic, writeRouteTraffic, readRouteTraffic);
 
 export function createEdgeNodeStatus(init) {
   return { nodeId: '', hostname: '', problem: '', isDown: false, ...init };
@@ -16210,7 +16210,7 @@ export function readEdgeNodeStatus(r, end) {
   }
   return m;
 }
-export const EdgeNodeStatus = messageType('docker.swarmkit.v1.EdgeNodeStatus', createEdgeNodeStatus, writeEdgeNodeStatus, readEdgeNodeStatus);
+export const EdgeNodeStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.EdgeNodeStatus', createEdgeNodeStatus, writeEdgeNodeStatus, readEdgeNodeStatus);
 
 export function createGetRouteAuthorityRequest(init) {
   return { ...init };
@@ -16229,7 +16229,7 @@ export function readGetRouteAuthorityRequest(r, end) {
   }
   return m;
 }
-export const GetRouteAuthorityRequest = messageType('docker.swarmkit.v1.GetRouteAuthorityRequest', createGetRouteAuthorityRequest, writeGetRouteAuthorityRequest, readGetRouteAuthorityRequest);
+export const GetRouteAuthorityRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetRouteAuthorityRequest', createGetRouteAuthorityRequest, writeGetRouteAuthorityRequest, readGetRouteAuthorityRequest);
 
 export function createRenewRouteAuthorityRequest(init) {
   return { ...init };
@@ -16248,7 +16248,7 @@ export function readRenewRouteAuthorityRequest(r, end) {
   }
   return m;
 }
-export const RenewRouteAuthorityRequest = messageType('docker.swarmkit.v1.RenewRouteAuthorityRequest', createRenewRouteAuthorityRequest, writeRenewRouteAuthorityRequest, readRenewRouteAuthorityRequest);
+export const RenewRouteAuthorityRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RenewRouteAuthorityRequest', createRenewRouteAuthorityRequest, writeRenewRouteAuthorityRequest, readRenewRouteAuthorityRequest);
 
 export function createGetRouteAuthorityResponse(init) {
   return { certificate: '', ...init };
@@ -16272,7 +16272,7 @@ export function readGetRouteAuthorityResponse(r, end) {
   }
   return m;
 }
-export const GetRouteAuthorityResponse = messageType('docker.swarmkit.v1.GetRouteAuthorityResponse', createGetRouteAuthorityResponse, writeGetRouteAuthorityResponse, readGetRouteAuthorityResponse);
+export const GetRouteAuthorityResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetRouteAuthorityResponse', createGetRouteAuthorityResponse, writeGetRouteAuthorityResponse, readGetRouteAuthorityResponse);
 
 export function createAddressMove(init) {
   return { holderId: '', targetId: '', job: '', variables: emptyList, taskId: '', failures: 0, error: '', isInDoubt: false, ...init };
@@ -16331,7 +16331,7 @@ export function readAddressMove(r, end) {
   }
   return m;
 }
-export const AddressMove = messageType('docker.swarmkit.v1.AddressMove', createAddressMove, writeAddressMove, readAddressMove);
+export const AddressMove = /* @__PURE__ */ messageType('docker.swarmkit.v1.AddressMove', createAddressMove, writeAddressMove, readAddressMove);
 
 export function createGitSpec(init) {
   return { url: '', ref: '', composeFiles: emptyList, envFiles: emptyList, profiles: emptyList, build: false, prune: false, gitSecret: '', decryptSecret: '', registrySecret: '', imageWait: '', ...init };
@@ -16405,7 +16405,7 @@ export function readGitSpec(r, end) {
   }
   return m;
 }
-export const GitSpec = messageType('docker.swarmkit.v1.GitSpec', createGitSpec, writeGitSpec, readGitSpec);
+export const GitSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.GitSpec', createGitSpec, writeGitSpec, readGitSpec);
 
 export function createGitStatus(init) {
   return { state: 0, commit: '', subject: '', updatedAt: undefined, deployment: 0, error: '', warnings: emptyList, accepted: emptyList, output: '', deploymentId: '', ...init };
@@ -16474,7 +16474,7 @@ export function readGitStatus(r, end) {
   }
   return m;
 }
-export const GitStatus = messageType('docker.swarmkit.v1.GitStatus', createGitStatus, writeGitStatus, readGitStatus);
+export const GitStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.GitStatus', createGitStatus, writeGitStatus, readGitStatus);
 
 export function createFollowedStack(init) {
   return { stack: '', id: '', spec: undefined, owner: '', principal: undefined, byAdmin: false, status: undefined, obstacle: '', asked: 0, answered: 0, openId: '', head: '', heldBy: '', runningCommit: '', isRetryable: false, ...init };
@@ -16568,7 +16568,7 @@ export function readFollowedStack(r, end) {
   }
   return m;
 }
-export const FollowedStack = messageType('docker.swarmkit.v1.FollowedStack', createFollowedStack, writeFollowedStack, readFollowedStack);
+export const FollowedStack = /* @__PURE__ */ messageType('docker.swarmkit.v1.FollowedStack', createFollowedStack, writeFollowedStack, readFollowedStack);
 
 export function createFollowStackRequest(init) {
   return { stack: '', spec: undefined, principal: undefined, ...init };
@@ -16602,7 +16602,7 @@ export function readFollowStackRequest(r, end) {
   }
   return m;
 }
-export const FollowStackRequest = messageType('docker.swarmkit.v1.FollowStackRequest', createFollowStackRequest, writeFollowStackRequest, readFollowStackRequest);
+export const FollowStackRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.FollowStackRequest', createFollowStackRequest, writeFollowStackRequest, readFollowStackRequest);
 
 export function createFollowStackResponse(init) {
   return { ...init };
@@ -16621,7 +16621,7 @@ export function readFollowStackResponse(r, end) {
   }
   return m;
 }
-export const FollowStackResponse = messageType('docker.swarmkit.v1.FollowStackResponse', createFollowStackResponse, writeFollowStackResponse, readFollowStackResponse);
+export const FollowStackResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.FollowStackResponse', createFollowStackResponse, writeFollowStackResponse, readFollowStackResponse);
 
 export function createUnfollowStackRequest(init) {
   return { stack: '', byAdmin: false, ...init };
@@ -16650,7 +16650,7 @@ export function readUnfollowStackRequest(r, end) {
   }
   return m;
 }
-export const UnfollowStackRequest = messageType('docker.swarmkit.v1.UnfollowStackRequest', createUnfollowStackRequest, writeUnfollowStackRequest, readUnfollowStackRequest);
+export const UnfollowStackRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.UnfollowStackRequest', createUnfollowStackRequest, writeUnfollowStackRequest, readUnfollowStackRequest);
 
 export function createUnfollowStackResponse(init) {
   return { ...init };
@@ -16669,7 +16669,7 @@ export function readUnfollowStackResponse(r, end) {
   }
   return m;
 }
-export const UnfollowStackResponse = messageType('docker.swarmkit.v1.UnfollowStackResponse', createUnfollowStackResponse, writeUnfollowStackResponse, readUnfollowStackResponse);
+export const UnfollowStackResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.UnfollowStackResponse', createUnfollowStackResponse, writeUnfollowStackResponse, readUnfollowStackResponse);
 
 export function createSyncStackRequest(init) {
   return { stack: '', accept: '', ...init };
@@ -16698,7 +16698,7 @@ export function readSyncStackRequest(r, end) {
   }
   return m;
 }
-export const SyncStackRequest = messageType('docker.swarmkit.v1.SyncStackRequest', createSyncStackRequest, writeSyncStackRequest, readSyncStackRequest);
+export const SyncStackRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.SyncStackRequest', createSyncStackRequest, writeSyncStackRequest, readSyncStackRequest);
 
 export function createSyncStackResponse(init) {
   return { ...init };
@@ -16717,7 +16717,7 @@ export function readSyncStackResponse(r, end) {
   }
   return m;
 }
-export const SyncStackResponse = messageType('docker.swarmkit.v1.SyncStackResponse', createSyncStackResponse, writeSyncStackResponse, readSyncStackResponse);
+export const SyncStackResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.SyncStackResponse', createSyncStackResponse, writeSyncStackResponse, readSyncStackResponse);
 
 export function createListFollowedStacksRequest(init) {
   return { stack: '', checkManagers: false, withoutOutput: false, ...init };
@@ -16751,7 +16751,7 @@ export function readListFollowedStacksRequest(r, end) {
   }
   return m;
 }
-export const ListFollowedStacksRequest = messageType('docker.swarmkit.v1.ListFollowedStacksRequest', createListFollowedStacksRequest, writeListFollowedStacksRequest, readListFollowedStacksRequest);
+export const ListFollowedStacksRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListFollowedStacksRequest', createListFollowedStacksRequest, writeListFollowedStacksRequest, readListFollowedStacksRequest);
 
 export function createManagerLack(init) {
   return { hostname: '', programs: emptyList, isSilent: false, packageManager: '', ...init };
@@ -16790,7 +16790,7 @@ export function readManagerLack(r, end) {
   }
   return m;
 }
-export const ManagerLack = messageType('docker.swarmkit.v1.ManagerLack', createManagerLack, writeManagerLack, readManagerLack);
+export const ManagerLack = /* @__PURE__ */ messageType('docker.swarmkit.v1.ManagerLack', createManagerLack, writeManagerLack, readManagerLack);
 
 export function createListFollowedStacksResponse(init) {
   return { stacks: emptyList, lacks: emptyList, ...init };
@@ -16819,7 +16819,7 @@ export function readListFollowedStacksResponse(r, end) {
   }
   return m;
 }
-export const ListFollowedStacksResponse = messageType('docker.swarmkit.v1.ListFollowedStacksResponse', createListFollowedStacksResponse, writeListFollowedStacksResponse, readListFollowedStacksResponse);
+export const ListFollowedStacksResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListFollowedStacksResponse', createListFollowedStacksResponse, writeListFollowedStacksResponse, readListFollowedStacksResponse);
 
 export function createUserSpec(init) {
   return { name: '', role: '', stacks: emptyList, shared: emptyList, ...init };
@@ -16858,7 +16858,7 @@ export function readUserSpec(r, end) {
   }
   return m;
 }
-export const UserSpec = messageType('docker.swarmkit.v1.UserSpec', createUserSpec, writeUserSpec, readUserSpec);
+export const UserSpec = /* @__PURE__ */ messageType('docker.swarmkit.v1.UserSpec', createUserSpec, writeUserSpec, readUserSpec);
 
 export function createUserCertificate(init) {
   return { fingerprint: '', expiresAtMs: 0, authorityId: '', issuedAtMs: 0, serverName: '', ...init };
@@ -16902,7 +16902,7 @@ export function readUserCertificate(r, end) {
   }
   return m;
 }
-export const UserCertificate = messageType('docker.swarmkit.v1.UserCertificate', createUserCertificate, writeUserCertificate, readUserCertificate);
+export const UserCertificate = /* @__PURE__ */ messageType('docker.swarmkit.v1.UserCertificate', createUserCertificate, writeUserCertificate, readUserCertificate);
 
 export function createUser(init) {
   return { spec: undefined, certificates: emptyList, id: '', version: 0, createdAtMs: 0, trust: undefined, ...init };
@@ -16951,7 +16951,7 @@ export function readUser(r, end) {
   }
   return m;
 }
-export const User = messageType('docker.swarmkit.v1.User', createUser, writeUser, readUser);
+export const User = /* @__PURE__ */ messageType('docker.swarmkit.v1.User', createUser, writeUser, readUser);
 
 export function createTrust(init) {
   return { issuer: '', clientId: '', claims: emptyList, excluded: emptyList, isPipeline: false, generation: '', cutoffs: emptyList, isSuspended: false, ...init };
@@ -17010,7 +17010,7 @@ export function readTrust(r, end) {
   }
   return m;
 }
-export const Trust = messageType('docker.swarmkit.v1.Trust', createTrust, writeTrust, readTrust);
+export const Trust = /* @__PURE__ */ messageType('docker.swarmkit.v1.Trust', createTrust, writeTrust, readTrust);
 
 export function createLoginCutoff(init) {
   return { entry: '', ruleVersion: 0, ...init };
@@ -17039,7 +17039,7 @@ export function readLoginCutoff(r, end) {
   }
   return m;
 }
-export const LoginCutoff = messageType('docker.swarmkit.v1.LoginCutoff', createLoginCutoff, writeLoginCutoff, readLoginCutoff);
+export const LoginCutoff = /* @__PURE__ */ messageType('docker.swarmkit.v1.LoginCutoff', createLoginCutoff, writeLoginCutoff, readLoginCutoff);
 
 export function createProviderSettings(init) {
   return { caPem: undefined, clientSecret: undefined, scopes: undefined, redirectPort: undefined, onlyScopes: false, redirectHost: undefined, ...init };
@@ -17088,7 +17088,7 @@ export function readProviderSettings(r, end) {
   }
   return m;
 }
-export const ProviderSettings = messageType('docker.swarmkit.v1.ProviderSettings', createProviderSettings, writeProviderSettings, readProviderSettings);
+export const ProviderSettings = /* @__PURE__ */ messageType('docker.swarmkit.v1.ProviderSettings', createProviderSettings, writeProviderSettings, readProviderSettings);
 
 export function createPrincipal(init) {
   return { userId: '', generation: '', subject: '', email: '', unverifiedEmails: emptyList, username: '', ruleVersion: 0, ...init };
@@ -17142,7 +17142,7 @@ export function readPrincipal(r, end) {
   }
   return m;
 }
-export const Principal = messageType('docker.swarmkit.v1.Principal', createPrincipal, writePrincipal, readPrincipal);
+export const Principal = /* @__PURE__ */ messageType('docker.swarmkit.v1.Principal', createPrincipal, writePrincipal, readPrincipal);
 
 export function createSpentToken(init) {
   return { userId: '', keptUntilMs: 0, ...init };
@@ -17171,7 +17171,7 @@ export function readSpentToken(r, end) {
   }
   return m;
 }
-export const SpentToken = messageType('docker.swarmkit.v1.SpentToken', createSpentToken, writeSpentToken, readSpentToken);
+export const SpentToken = /* @__PURE__ */ messageType('docker.swarmkit.v1.SpentToken', createSpentToken, writeSpentToken, readSpentToken);
 
 export function createUserAuthority(init) {
   return { certPem: '', keyPem: '', ...init };
@@ -17200,7 +17200,7 @@ export function readUserAuthority(r, end) {
   }
   return m;
 }
-export const UserAuthority = messageType('docker.swarmkit.v1.UserAuthority', createUserAuthority, writeUserAuthority, readUserAuthority);
+export const UserAuthority = /* @__PURE__ */ messageType('docker.swarmkit.v1.UserAuthority', createUserAuthority, writeUserAuthority, readUserAuthority);
 
 export function createListUsersRequest(init) {
   return { ...init };
@@ -17219,7 +17219,7 @@ export function readListUsersRequest(r, end) {
   }
   return m;
 }
-export const ListUsersRequest = messageType('docker.swarmkit.v1.ListUsersRequest', createListUsersRequest, writeListUsersRequest, readListUsersRequest);
+export const ListUsersRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListUsersRequest', createListUsersRequest, writeListUsersRequest, readListUsersRequest);
 
 export function createListUsersResponse(init) {
   return { users: emptyList, providers: emptyMap, authorityPem: '', ...init };
@@ -17266,7 +17266,7 @@ export function readListUsersResponse(r, end) {
   }
   return m;
 }
-export const ListUsersResponse = messageType('docker.swarmkit.v1.ListUsersResponse', createListUsersResponse, writeListUsersResponse, readListUsersResponse);
+export const ListUsersResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListUsersResponse', createListUsersResponse, writeListUsersResponse, readListUsersResponse);
 
 export function createCreateUserRequest(init) {
   return { spec: undefined, csr: '', validSeconds: 0, serverName: '', ...init };
@@ -17305,7 +17305,7 @@ export function readCreateUserRequest(r, end) {
   }
   return m;
 }
-export const CreateUserRequest = messageType('docker.swarmkit.v1.CreateUserRequest', createCreateUserRequest, writeCreateUserRequest, readCreateUserRequest);
+export const CreateUserRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateUserRequest', createCreateUserRequest, writeCreateUserRequest, readCreateUserRequest);
 
 export function createRenewUserRequest(init) {
   return { name: '', csr: '', validSeconds: 0, keepOld: false, serverName: '', ...init };
@@ -17349,7 +17349,7 @@ export function readRenewUserRequest(r, end) {
   }
   return m;
 }
-export const RenewUserRequest = messageType('docker.swarmkit.v1.RenewUserRequest', createRenewUserRequest, writeRenewUserRequest, readRenewUserRequest);
+export const RenewUserRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RenewUserRequest', createRenewUserRequest, writeRenewUserRequest, readRenewUserRequest);
 
 export function createIssuedUserResponse(init) {
   return { user: undefined, certPem: '', authorityPem: '', ...init };
@@ -17383,7 +17383,7 @@ export function readIssuedUserResponse(r, end) {
   }
   return m;
 }
-export const IssuedUserResponse = messageType('docker.swarmkit.v1.IssuedUserResponse', createIssuedUserResponse, writeIssuedUserResponse, readIssuedUserResponse);
+export const IssuedUserResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.IssuedUserResponse', createIssuedUserResponse, writeIssuedUserResponse, readIssuedUserResponse);
 
 export function createUpdateUserRequest(init) {
   return { spec: undefined, version: 0, trust: undefined, provider: undefined, ...init };
@@ -17422,7 +17422,7 @@ export function readUpdateUserRequest(r, end) {
   }
   return m;
 }
-export const UpdateUserRequest = messageType('docker.swarmkit.v1.UpdateUserRequest', createUpdateUserRequest, writeUpdateUserRequest, readUpdateUserRequest);
+export const UpdateUserRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateUserRequest', createUpdateUserRequest, writeUpdateUserRequest, readUpdateUserRequest);
 
 export function createUpdateUserResponse(init) {
   return { ended: 0, ...init };
@@ -17446,7 +17446,7 @@ export function readUpdateUserResponse(r, end) {
   }
   return m;
 }
-export const UpdateUserResponse = messageType('docker.swarmkit.v1.UpdateUserResponse', createUpdateUserResponse, writeUpdateUserResponse, readUpdateUserResponse);
+export const UpdateUserResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateUserResponse', createUpdateUserResponse, writeUpdateUserResponse, readUpdateUserResponse);
 
 export function createRemoveUserRequest(init) {
   return { name: '', ...init };
@@ -17470,7 +17470,7 @@ export function readRemoveUserRequest(r, end) {
   }
   return m;
 }
-export const RemoveUserRequest = messageType('docker.swarmkit.v1.RemoveUserRequest', createRemoveUserRequest, writeRemoveUserRequest, readRemoveUserRequest);
+export const RemoveUserRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveUserRequest', createRemoveUserRequest, writeRemoveUserRequest, readRemoveUserRequest);
 
 export function createRemoveUserResponse(init) {
   return { ...init };
@@ -17489,7 +17489,7 @@ export function readRemoveUserResponse(r, end) {
   }
   return m;
 }
-export const RemoveUserResponse = messageType('docker.swarmkit.v1.RemoveUserResponse', createRemoveUserResponse, writeRemoveUserResponse, readRemoveUserResponse);
+export const RemoveUserResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveUserResponse', createRemoveUserResponse, writeRemoveUserResponse, readRemoveUserResponse);
 
 export function createRotateUserAuthorityRequest(init) {
   return { ...init };
@@ -17508,7 +17508,7 @@ export function readRotateUserAuthorityRequest(r, end) {
   }
   return m;
 }
-export const RotateUserAuthorityRequest = messageType('docker.swarmkit.v1.RotateUserAuthorityRequest', createRotateUserAuthorityRequest, writeRotateUserAuthorityRequest, readRotateUserAuthorityRequest);
+export const RotateUserAuthorityRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RotateUserAuthorityRequest', createRotateUserAuthorityRequest, writeRotateUserAuthorityRequest, readRotateUserAuthorityRequest);
 
 export function createRotateUserAuthorityResponse(init) {
   return { ...init };
@@ -17527,7 +17527,7 @@ export function readRotateUserAuthorityResponse(r, end) {
   }
   return m;
 }
-export const RotateUserAuthorityResponse = messageType('docker.swarmkit.v1.RotateUserAuthorityResponse', createRotateUserAuthorityResponse, writeRotateUserAuthorityResponse, readRotateUserAuthorityResponse);
+export const RotateUserAuthorityResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RotateUserAuthorityResponse', createRotateUserAuthorityResponse, writeRotateUserAuthorityResponse, readRotateUserAuthorityResponse);
 
 export function createCreateRuleRequest(init) {
   return { spec: undefined, trust: undefined, provider: undefined, ...init };
@@ -17561,7 +17561,7 @@ export function readCreateRuleRequest(r, end) {
   }
   return m;
 }
-export const CreateRuleRequest = messageType('docker.swarmkit.v1.CreateRuleRequest', createCreateRuleRequest, writeCreateRuleRequest, readCreateRuleRequest);
+export const CreateRuleRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateRuleRequest', createCreateRuleRequest, writeCreateRuleRequest, readCreateRuleRequest);
 
 export function createCreateRuleResponse(init) {
   return { ...init };
@@ -17580,7 +17580,7 @@ export function readCreateRuleResponse(r, end) {
   }
   return m;
 }
-export const CreateRuleResponse = messageType('docker.swarmkit.v1.CreateRuleResponse', createCreateRuleResponse, writeCreateRuleResponse, readCreateRuleResponse);
+export const CreateRuleResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.CreateRuleResponse', createCreateRuleResponse, writeCreateRuleResponse, readCreateRuleResponse);
 
 export function createGetLoginPageRequest(init) {
   return { providerId: '', ...init };
@@ -17604,7 +17604,7 @@ export function readGetLoginPageRequest(r, end) {
   }
   return m;
 }
-export const GetLoginPageRequest = messageType('docker.swarmkit.v1.GetLoginPageRequest', createGetLoginPageRequest, writeGetLoginPageRequest, readGetLoginPageRequest);
+export const GetLoginPageRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetLoginPageRequest', createGetLoginPageRequest, writeGetLoginPageRequest, readGetLoginPageRequest);
 
 export function createGetLoginPageResponse(init) {
   return { url: '', redirectPort: 0, redirectHost: '', ...init };
@@ -17638,7 +17638,7 @@ export function readGetLoginPageResponse(r, end) {
   }
   return m;
 }
-export const GetLoginPageResponse = messageType('docker.swarmkit.v1.GetLoginPageResponse', createGetLoginPageResponse, writeGetLoginPageResponse, readGetLoginPageResponse);
+export const GetLoginPageResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetLoginPageResponse', createGetLoginPageResponse, writeGetLoginPageResponse, readGetLoginPageResponse);
 
 export function createFinishLoginRequest(init) {
   return { token: '', providerId: '', code: '', verifier: '', redirectUri: '', csr: '', nonce: '', rule: '', address: '', contextName: '', ...init };
@@ -17707,7 +17707,7 @@ export function readFinishLoginRequest(r, end) {
   }
   return m;
 }
-export const FinishLoginRequest = messageType('docker.swarmkit.v1.FinishLoginRequest', createFinishLoginRequest, writeFinishLoginRequest, readFinishLoginRequest);
+export const FinishLoginRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.FinishLoginRequest', createFinishLoginRequest, writeFinishLoginRequest, readFinishLoginRequest);
 
 export function createFinishLoginResponse(init) {
   return { principal: undefined, expiresAtMs: 0, otherRules: emptyList, certPem: '', spec: undefined, hasUncheckedRules: false, ...init };
@@ -17756,7 +17756,7 @@ export function readFinishLoginResponse(r, end) {
   }
   return m;
 }
-export const FinishLoginResponse = messageType('docker.swarmkit.v1.FinishLoginResponse', createFinishLoginResponse, writeFinishLoginResponse, readFinishLoginResponse);
+export const FinishLoginResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.FinishLoginResponse', createFinishLoginResponse, writeFinishLoginResponse, readFinishLoginResponse);
 
 export function createDashboardSession(init) {
   return { id: '', principal: undefined, expiresAtMs: 0, ...init };
@@ -17790,7 +17790,7 @@ export function readDashboardSession(r, end) {
   }
   return m;
 }
-export const DashboardSession = messageType('docker.swarmkit.v1.DashboardSession', createDashboardSession, writeDashboardSession, readDashboardSession);
+export const DashboardSession = /* @__PURE__ */ messageType('docker.swarmkit.v1.DashboardSession', createDashboardSession, writeDashboardSession, readDashboardSession);
 
 export function createEndSessionRequest(init) {
   return { session: undefined, ...init };
@@ -17814,7 +17814,7 @@ export function readEndSessionRequest(r, end) {
   }
   return m;
 }
-export const EndSessionRequest = messageType('docker.swarmkit.v1.EndSessionRequest', createEndSessionRequest, writeEndSessionRequest, readEndSessionRequest);
+export const EndSessionRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.EndSessionRequest', createEndSessionRequest, writeEndSessionRequest, readEndSessionRequest);
 
 export function createEndSessionResponse(init) {
   return { ...init };
@@ -17833,7 +17833,7 @@ export function readEndSessionResponse(r, end) {
   }
   return m;
 }
-export const EndSessionResponse = messageType('docker.swarmkit.v1.EndSessionResponse', createEndSessionResponse, writeEndSessionResponse, readEndSessionResponse);
+export const EndSessionResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.EndSessionResponse', createEndSessionResponse, writeEndSessionResponse, readEndSessionResponse);
 
 export function createRebuild(init) {
   return { phase: 0, isRehearsal: false, url: '', state: undefined, startedAt: undefined, finishedAt: undefined, nodes: emptyList, volumes: emptyList, addressLabels: emptyMap, notes: emptyList, undoneBackupIds: emptyList, ...init };
@@ -17920,7 +17920,7 @@ export function readRebuild(r, end) {
   }
   return m;
 }
-export const Rebuild = messageType('docker.swarmkit.v1.Rebuild', createRebuild, writeRebuild, readRebuild);
+export const Rebuild = /* @__PURE__ */ messageType('docker.swarmkit.v1.Rebuild', createRebuild, writeRebuild, readRebuild);
 
 export function createFormerNode(init) {
   return { id: '', hostname: '', address: '', isManager: false, labels: emptyMap, wasDown: false, machine: '', successorId: '', ...init };
@@ -17992,7 +17992,7 @@ export function readFormerNode(r, end) {
   }
   return m;
 }
-export const FormerNode = messageType('docker.swarmkit.v1.FormerNode', createFormerNode, writeFormerNode, readFormerNode);
+export const FormerNode = /* @__PURE__ */ messageType('docker.swarmkit.v1.FormerNode', createFormerNode, writeFormerNode, readFormerNode);
 
 export function createRebuildVolume(init) {
   return { name: '', nodeId: '', group: 0, outcome: 0, backup: undefined, reason: '', serviceNames: emptyList, stack: '', toNodeId: '', toName: '', loadCommand: '', loadTask: '', isTied: false, commonName: '', isSurplus: false, loadExecId: '', passedOver: emptyList, getsFiles: false, ...init };
@@ -18101,7 +18101,7 @@ export function readRebuildVolume(r, end) {
   }
   return m;
 }
-export const RebuildVolume = messageType('docker.swarmkit.v1.RebuildVolume', createRebuildVolume, writeRebuildVolume, readRebuildVolume);
+export const RebuildVolume = /* @__PURE__ */ messageType('docker.swarmkit.v1.RebuildVolume', createRebuildVolume, writeRebuildVolume, readRebuildVolume);
 
 export function createGetRebuildRequest(init) {
   return { ...init };
@@ -18120,7 +18120,7 @@ export function readGetRebuildRequest(r, end) {
   }
   return m;
 }
-export const GetRebuildRequest = messageType('docker.swarmkit.v1.GetRebuildRequest', createGetRebuildRequest, writeGetRebuildRequest, readGetRebuildRequest);
+export const GetRebuildRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetRebuildRequest', createGetRebuildRequest, writeGetRebuildRequest, readGetRebuildRequest);
 
 export function createAdvanceRebuildRequest(init) {
   return { step: 0, machines: emptyMap, name: '', skippedVolumes: emptyList, allowsEmpty: false, execId: '', formerExecId: '', ...init };
@@ -18187,7 +18187,7 @@ export function readAdvanceRebuildRequest(r, end) {
   }
   return m;
 }
-export const AdvanceRebuildRequest = messageType('docker.swarmkit.v1.AdvanceRebuildRequest', createAdvanceRebuildRequest, writeAdvanceRebuildRequest, readAdvanceRebuildRequest);
+export const AdvanceRebuildRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.AdvanceRebuildRequest', createAdvanceRebuildRequest, writeAdvanceRebuildRequest, readAdvanceRebuildRequest);
 
 export function createRebuildStatus(init) {
   return { rebuild: undefined, images: emptyList, operations: emptyList, loads: emptyList, nextSteps: emptyList, awaited: emptyList, ...init };
@@ -18236,7 +18236,7 @@ export function readRebuildStatus(r, end) {
   }
   return m;
 }
-export const RebuildStatus = messageType('docker.swarmkit.v1.RebuildStatus', createRebuildStatus, writeRebuildStatus, readRebuildStatus);
+export const RebuildStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.RebuildStatus', createRebuildStatus, writeRebuildStatus, readRebuildStatus);
 
 export function createInternalRaftRequest(init) {
   return { id: 0, action: emptyList, baseVersion: 0, transactions: emptyList, ...init };
@@ -18275,7 +18275,7 @@ export function readInternalRaftRequest(r, end) {
   }
   return m;
 }
-export const InternalRaftRequest = messageType('docker.swarmkit.v1.InternalRaftRequest', createInternalRaftRequest, writeInternalRaftRequest, readInternalRaftRequest);
+export const InternalRaftRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.InternalRaftRequest', createInternalRaftRequest, writeInternalRaftRequest, readInternalRaftRequest);
 
 export function createStoreTransaction(init) {
   return { version: 0, actions: emptyList, actor: '', timeMs: 0, records: emptyList, ...init };
@@ -18319,7 +18319,7 @@ export function readStoreTransaction(r, end) {
   }
   return m;
 }
-export const StoreTransaction = messageType('docker.swarmkit.v1.StoreTransaction', createStoreTransaction, writeStoreTransaction, readStoreTransaction);
+export const StoreTransaction = /* @__PURE__ */ messageType('docker.swarmkit.v1.StoreTransaction', createStoreTransaction, writeStoreTransaction, readStoreTransaction);
 
 export function createStoreRecord(init) {
   return { type: '', action: '', id: '', attributes: emptyMap, stack: '', ...init };
@@ -18376,7 +18376,7 @@ export function readStoreRecord(r, end) {
   }
   return m;
 }
-export const StoreRecord = messageType('docker.swarmkit.v1.StoreRecord', createStoreRecord, writeStoreRecord, readStoreRecord);
+export const StoreRecord = /* @__PURE__ */ messageType('docker.swarmkit.v1.StoreRecord', createStoreRecord, writeStoreRecord, readStoreRecord);
 
 export function createStoreEvent(init) {
   return { type: '', action: '', id: '', attributes: emptyMap, stack: '', version: 0, index: 0, actor: '', timeMs: 0, isTimeEstimated: false, isRecord: false, ...init };
@@ -18463,7 +18463,7 @@ export function readStoreEvent(r, end) {
   }
   return m;
 }
-export const StoreEvent = messageType('docker.swarmkit.v1.StoreEvent', createStoreEvent, writeStoreEvent, readStoreEvent);
+export const StoreEvent = /* @__PURE__ */ messageType('docker.swarmkit.v1.StoreEvent', createStoreEvent, writeStoreEvent, readStoreEvent);
 
 export function createStoreEventFloor(init) {
   return { lane: '', version: 0, index: 0, ...init };
@@ -18497,7 +18497,7 @@ export function readStoreEventFloor(r, end) {
   }
   return m;
 }
-export const StoreEventFloor = messageType('docker.swarmkit.v1.StoreEventFloor', createStoreEventFloor, writeStoreEventFloor, readStoreEventFloor);
+export const StoreEventFloor = /* @__PURE__ */ messageType('docker.swarmkit.v1.StoreEventFloor', createStoreEventFloor, writeStoreEventFloor, readStoreEventFloor);
 
 export function createStoreAction(init) {
   return { action: 0, node: undefined, service: undefined, task: undefined, network: undefined, cluster: undefined, secret: undefined, resource: undefined, extension: undefined, config: undefined, volume: undefined, ...init };
@@ -18571,7 +18571,7 @@ export function readStoreAction(r, end) {
   }
   return m;
 }
-export const StoreAction = messageType('docker.swarmkit.v1.StoreAction', createStoreAction, writeStoreAction, readStoreAction);
+export const StoreAction = /* @__PURE__ */ messageType('docker.swarmkit.v1.StoreAction', createStoreAction, writeStoreAction, readStoreAction);
 
 export function createStoreSnapshot(init) {
   return { nodes: emptyList, services: emptyList, networks: emptyList, tasks: emptyList, clusters: emptyList, secrets: emptyList, resources: emptyList, extensions: emptyList, configs: emptyList, volumes: emptyList, version: 0, events: emptyList, eventFloors: emptyList, ...init };
@@ -18655,7 +18655,7 @@ export function readStoreSnapshot(r, end) {
   }
   return m;
 }
-export const StoreSnapshot = messageType('docker.swarmkit.v1.StoreSnapshot', createStoreSnapshot, writeStoreSnapshot, readStoreSnapshot);
+export const StoreSnapshot = /* @__PURE__ */ messageType('docker.swarmkit.v1.StoreSnapshot', createStoreSnapshot, writeStoreSnapshot, readStoreSnapshot);
 
 export function createClusterSnapshot(init) {
   return { members: emptyList, removed: emptyList, ...init };
@@ -18691,7 +18691,7 @@ export function readClusterSnapshot(r, end) {
   }
   return m;
 }
-export const ClusterSnapshot = messageType('docker.swarmkit.v1.ClusterSnapshot', createClusterSnapshot, writeClusterSnapshot, readClusterSnapshot);
+export const ClusterSnapshot = /* @__PURE__ */ messageType('docker.swarmkit.v1.ClusterSnapshot', createClusterSnapshot, writeClusterSnapshot, readClusterSnapshot);
 
 export function createSnapshot(init) {
   return { version: 0, membership: undefined, store: undefined, ...init };
@@ -18725,7 +18725,7 @@ export function readSnapshot(r, end) {
   }
   return m;
 }
-export const Snapshot = messageType('docker.swarmkit.v1.Snapshot', createSnapshot, writeSnapshot, readSnapshot);
+export const Snapshot = /* @__PURE__ */ messageType('docker.swarmkit.v1.Snapshot', createSnapshot, writeSnapshot, readSnapshot);
 
 export function createRoleOwner(init) {
   return { nodeId: '', nodeName: '', taskId: '', taskName: '', ...init };
@@ -18764,7 +18764,7 @@ export function readRoleOwner(r, end) {
   }
   return m;
 }
-export const RoleOwner = messageType('docker.swarmkit.v1.RoleOwner', createRoleOwner, writeRoleOwner, readRoleOwner);
+export const RoleOwner = /* @__PURE__ */ messageType('docker.swarmkit.v1.RoleOwner', createRoleOwner, writeRoleOwner, readRoleOwner);
 
 export function createRoleChange(init) {
   return { role: '', serviceId: '', from: undefined, to: undefined, reason: '', message: '', counts: emptyMap, claimantIds: emptyList, ...init };
@@ -18836,7 +18836,7 @@ export function readRoleChange(r, end) {
   }
   return m;
 }
-export const RoleChange = messageType('docker.swarmkit.v1.RoleChange', createRoleChange, writeRoleChange, readRoleChange);
+export const RoleChange = /* @__PURE__ */ messageType('docker.swarmkit.v1.RoleChange', createRoleChange, writeRoleChange, readRoleChange);
 
 export function createTakeover(init) {
   return { phase: '', details: '', version: 0, ...init };
@@ -18870,7 +18870,7 @@ export function readTakeover(r, end) {
   }
   return m;
 }
-export const Takeover = messageType('docker.swarmkit.v1.Takeover', createTakeover, writeTakeover, readTakeover);
+export const Takeover = /* @__PURE__ */ messageType('docker.swarmkit.v1.Takeover', createTakeover, writeTakeover, readTakeover);
 
 export function createTakeoverGroup(init) {
   return { name: '', phase: '', serviceIds: emptyList, networks: emptyList, details: emptyBytes, detailsDigest: '', version: 0, places: emptyList, ...init };
@@ -18929,7 +18929,7 @@ export function readTakeoverGroup(r, end) {
   }
   return m;
 }
-export const TakeoverGroup = messageType('docker.swarmkit.v1.TakeoverGroup', createTakeoverGroup, writeTakeoverGroup, readTakeoverGroup);
+export const TakeoverGroup = /* @__PURE__ */ messageType('docker.swarmkit.v1.TakeoverGroup', createTakeoverGroup, writeTakeoverGroup, readTakeoverGroup);
 
 export function createTakeoverPlace(init) {
   return { serviceId: '', slot: 0, nodeId: '', ...init };
@@ -18963,7 +18963,7 @@ export function readTakeoverPlace(r, end) {
   }
   return m;
 }
-export const TakeoverPlace = messageType('docker.swarmkit.v1.TakeoverPlace', createTakeoverPlace, writeTakeoverPlace, readTakeoverPlace);
+export const TakeoverPlace = /* @__PURE__ */ messageType('docker.swarmkit.v1.TakeoverPlace', createTakeoverPlace, writeTakeoverPlace, readTakeoverPlace);
 
 export function createTakeoverOrigin(init) {
   return { digest: '', nodeSpec: undefined, problem: '', isGone: false, dockerVersion: 0, ...init };
@@ -19007,7 +19007,7 @@ export function readTakeoverOrigin(r, end) {
   }
   return m;
 }
-export const TakeoverOrigin = messageType('docker.swarmkit.v1.TakeoverOrigin', createTakeoverOrigin, writeTakeoverOrigin, readTakeoverOrigin);
+export const TakeoverOrigin = /* @__PURE__ */ messageType('docker.swarmkit.v1.TakeoverOrigin', createTakeoverOrigin, writeTakeoverOrigin, readTakeoverOrigin);
 
 export function createGetTakeoverRequest(init) {
   return { ...init };
@@ -19026,7 +19026,7 @@ export function readGetTakeoverRequest(r, end) {
   }
   return m;
 }
-export const GetTakeoverRequest = messageType('docker.swarmkit.v1.GetTakeoverRequest', createGetTakeoverRequest, writeGetTakeoverRequest, readGetTakeoverRequest);
+export const GetTakeoverRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetTakeoverRequest', createGetTakeoverRequest, writeGetTakeoverRequest, readGetTakeoverRequest);
 
 export function createGetTakeoverResponse(init) {
   return { takeover: undefined, groups: emptyList, dockerServiceIds: emptyList, ...init };
@@ -19060,7 +19060,7 @@ export function readGetTakeoverResponse(r, end) {
   }
   return m;
 }
-export const GetTakeoverResponse = messageType('docker.swarmkit.v1.GetTakeoverResponse', createGetTakeoverResponse, writeGetTakeoverResponse, readGetTakeoverResponse);
+export const GetTakeoverResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetTakeoverResponse', createGetTakeoverResponse, writeGetTakeoverResponse, readGetTakeoverResponse);
 
 export function createSaveTakeoverRequest(init) {
   return { takeover: undefined, ...init };
@@ -19084,7 +19084,7 @@ export function readSaveTakeoverRequest(r, end) {
   }
   return m;
 }
-export const SaveTakeoverRequest = messageType('docker.swarmkit.v1.SaveTakeoverRequest', createSaveTakeoverRequest, writeSaveTakeoverRequest, readSaveTakeoverRequest);
+export const SaveTakeoverRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.SaveTakeoverRequest', createSaveTakeoverRequest, writeSaveTakeoverRequest, readSaveTakeoverRequest);
 
 export function createSaveTakeoverGroupRequest(init) {
   return { group: undefined, ...init };
@@ -19108,7 +19108,7 @@ export function readSaveTakeoverGroupRequest(r, end) {
   }
   return m;
 }
-export const SaveTakeoverGroupRequest = messageType('docker.swarmkit.v1.SaveTakeoverGroupRequest', createSaveTakeoverGroupRequest, writeSaveTakeoverGroupRequest, readSaveTakeoverGroupRequest);
+export const SaveTakeoverGroupRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.SaveTakeoverGroupRequest', createSaveTakeoverGroupRequest, writeSaveTakeoverGroupRequest, readSaveTakeoverGroupRequest);
 
 export function createSaveTakeoverResponse(init) {
   return { version: 0, ...init };
@@ -19132,7 +19132,7 @@ export function readSaveTakeoverResponse(r, end) {
   }
   return m;
 }
-export const SaveTakeoverResponse = messageType('docker.swarmkit.v1.SaveTakeoverResponse', createSaveTakeoverResponse, writeSaveTakeoverResponse, readSaveTakeoverResponse);
+export const SaveTakeoverResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.SaveTakeoverResponse', createSaveTakeoverResponse, writeSaveTakeoverResponse, readSaveTakeoverResponse);
 
 export function createRemoveTakeoverGroupRequest(init) {
   return { name: '', version: 0, ...init };
@@ -19161,7 +19161,7 @@ export function readRemoveTakeoverGroupRequest(r, end) {
   }
   return m;
 }
-export const RemoveTakeoverGroupRequest = messageType('docker.swarmkit.v1.RemoveTakeoverGroupRequest', createRemoveTakeoverGroupRequest, writeRemoveTakeoverGroupRequest, readRemoveTakeoverGroupRequest);
+export const RemoveTakeoverGroupRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveTakeoverGroupRequest', createRemoveTakeoverGroupRequest, writeRemoveTakeoverGroupRequest, readRemoveTakeoverGroupRequest);
 
 export function createRemoveTakeoverGroupResponse(init) {
   return { ...init };
@@ -19180,7 +19180,7 @@ export function readRemoveTakeoverGroupResponse(r, end) {
   }
   return m;
 }
-export const RemoveTakeoverGroupResponse = messageType('docker.swarmkit.v1.RemoveTakeoverGroupResponse', createRemoveTakeoverGroupResponse, writeRemoveTakeoverGroupResponse, readRemoveTakeoverGroupResponse);
+export const RemoveTakeoverGroupResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.RemoveTakeoverGroupResponse', createRemoveTakeoverGroupResponse, writeRemoveTakeoverGroupResponse, readRemoveTakeoverGroupResponse);
 
 export function createTakeoverPart(init) {
   return { clusterId: '', objects: undefined, allIds: emptyList, isFirst: false, neededIds: emptyList, ...init };
@@ -19224,7 +19224,7 @@ export function readTakeoverPart(r, end) {
   }
   return m;
 }
-export const TakeoverPart = messageType('docker.swarmkit.v1.TakeoverPart', createTakeoverPart, writeTakeoverPart, readTakeoverPart);
+export const TakeoverPart = /* @__PURE__ */ messageType('docker.swarmkit.v1.TakeoverPart', createTakeoverPart, writeTakeoverPart, readTakeoverPart);
 
 export function createTakeoverResult(init) {
   return { subject: '', problem: '', ...init };
@@ -19253,7 +19253,7 @@ export function readTakeoverResult(r, end) {
   }
   return m;
 }
-export const TakeoverResult = messageType('docker.swarmkit.v1.TakeoverResult', createTakeoverResult, writeTakeoverResult, readTakeoverResult);
+export const TakeoverResult = /* @__PURE__ */ messageType('docker.swarmkit.v1.TakeoverResult', createTakeoverResult, writeTakeoverResult, readTakeoverResult);
 
 export function createTakeoverResults(init) {
   return { results: emptyList, ...init };
@@ -19277,7 +19277,7 @@ export function readTakeoverResults(r, end) {
   }
   return m;
 }
-export const TakeoverResults = messageType('docker.swarmkit.v1.TakeoverResults', createTakeoverResults, writeTakeoverResults, readTakeoverResults);
+export const TakeoverResults = /* @__PURE__ */ messageType('docker.swarmkit.v1.TakeoverResults', createTakeoverResults, writeTakeoverResults, readTakeoverResults);
 
 export function createSessionRequest(init) {
   return { description: undefined, sessionId: '', running: undefined, startingTaskIds: emptyList, startedTaskIds: emptyList, ...init };
@@ -19321,7 +19321,7 @@ export function readSessionRequest(r, end) {
   }
   return m;
 }
-export const SessionRequest = messageType('docker.swarmkit.v1.SessionRequest', createSessionRequest, writeSessionRequest, readSessionRequest);
+export const SessionRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.SessionRequest', createSessionRequest, writeSessionRequest, readSessionRequest);
 
 export function createRunningTasks(init) {
   return { ids: emptyList, ...init };
@@ -19345,7 +19345,7 @@ export function readRunningTasks(r, end) {
   }
   return m;
 }
-export const RunningTasks = messageType('docker.swarmkit.v1.RunningTasks', createRunningTasks, writeRunningTasks, readRunningTasks);
+export const RunningTasks = /* @__PURE__ */ messageType('docker.swarmkit.v1.RunningTasks', createRunningTasks, writeRunningTasks, readRunningTasks);
 
 export function createSessionMessage(init) {
   return { sessionId: '', node: undefined, managers: emptyList, networkBootstrapKeys: emptyList, rootCa: emptyBytes, policy: undefined, signatures: undefined, ...init };
@@ -19399,7 +19399,7 @@ export function readSessionMessage(r, end) {
   }
   return m;
 }
-export const SessionMessage = messageType('docker.swarmkit.v1.SessionMessage', createSessionMessage, writeSessionMessage, readSessionMessage);
+export const SessionMessage = /* @__PURE__ */ messageType('docker.swarmkit.v1.SessionMessage', createSessionMessage, writeSessionMessage, readSessionMessage);
 
 export function createSignaturePolicy(init) {
   return { rules: '', ...init };
@@ -19423,7 +19423,7 @@ export function readSignaturePolicy(r, end) {
   }
   return m;
 }
-export const SignaturePolicy = messageType('docker.swarmkit.v1.SignaturePolicy', createSignaturePolicy, writeSignaturePolicy, readSignaturePolicy);
+export const SignaturePolicy = /* @__PURE__ */ messageType('docker.swarmkit.v1.SignaturePolicy', createSignaturePolicy, writeSignaturePolicy, readSignaturePolicy);
 
 export function createHostAccessPolicy(init) {
   return { allowed: emptyList, ...init };
@@ -19447,7 +19447,7 @@ export function readHostAccessPolicy(r, end) {
   }
   return m;
 }
-export const HostAccessPolicy = messageType('docker.swarmkit.v1.HostAccessPolicy', createHostAccessPolicy, writeHostAccessPolicy, readHostAccessPolicy);
+export const HostAccessPolicy = /* @__PURE__ */ messageType('docker.swarmkit.v1.HostAccessPolicy', createHostAccessPolicy, writeHostAccessPolicy, readHostAccessPolicy);
 
 export function createHeartbeatRequest(init) {
   return { sessionId: '', stop: undefined, isClone: false, ...init };
@@ -19481,7 +19481,7 @@ export function readHeartbeatRequest(r, end) {
   }
   return m;
 }
-export const HeartbeatRequest = messageType('docker.swarmkit.v1.HeartbeatRequest', createHeartbeatRequest, writeHeartbeatRequest, readHeartbeatRequest);
+export const HeartbeatRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.HeartbeatRequest', createHeartbeatRequest, writeHeartbeatRequest, readHeartbeatRequest);
 
 export function createPlannedStop(init) {
   return { returnWithin: undefined, ...init };
@@ -19505,7 +19505,7 @@ export function readPlannedStop(r, end) {
   }
   return m;
 }
-export const PlannedStop = messageType('docker.swarmkit.v1.PlannedStop', createPlannedStop, writePlannedStop, readPlannedStop);
+export const PlannedStop = /* @__PURE__ */ messageType('docker.swarmkit.v1.PlannedStop', createPlannedStop, writePlannedStop, readPlannedStop);
 
 export function createHeartbeatResponse(init) {
   return { period: undefined, defaultPeriod: undefined, ...init };
@@ -19534,7 +19534,7 @@ export function readHeartbeatResponse(r, end) {
   }
   return m;
 }
-export const HeartbeatResponse = messageType('docker.swarmkit.v1.HeartbeatResponse', createHeartbeatResponse, writeHeartbeatResponse, readHeartbeatResponse);
+export const HeartbeatResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.HeartbeatResponse', createHeartbeatResponse, writeHeartbeatResponse, readHeartbeatResponse);
 
 export function createUpdateTaskStatusRequest(init) {
   return { sessionId: '', updates: emptyList, ...init };
@@ -19563,7 +19563,7 @@ export function readUpdateTaskStatusRequest(r, end) {
   }
   return m;
 }
-export const UpdateTaskStatusRequest = messageType('docker.swarmkit.v1.UpdateTaskStatusRequest', createUpdateTaskStatusRequest, writeUpdateTaskStatusRequest, readUpdateTaskStatusRequest);
+export const UpdateTaskStatusRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateTaskStatusRequest', createUpdateTaskStatusRequest, writeUpdateTaskStatusRequest, readUpdateTaskStatusRequest);
 
 export function createUpdateTaskStatusRequestTaskStatusUpdate(init) {
   return { taskId: '', status: undefined, ...init };
@@ -19592,7 +19592,7 @@ export function readUpdateTaskStatusRequestTaskStatusUpdate(r, end) {
   }
   return m;
 }
-export const UpdateTaskStatusRequestTaskStatusUpdate = messageType('docker.swarmkit.v1.UpdateTaskStatusRequest.TaskStatusUpdate', createUpdateTaskStatusRequestTaskStatusUpdate, writeUpdateTaskStatusRequestTaskStatusUpdate, readUpdateTaskStatusRequestTaskStatusUpdate);
+export const UpdateTaskStatusRequestTaskStatusUpdate = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateTaskStatusRequest.TaskStatusUpdate', createUpdateTaskStatusRequestTaskStatusUpdate, writeUpdateTaskStatusRequestTaskStatusUpdate, readUpdateTaskStatusRequestTaskStatusUpdate);
 
 export function createUpdateTaskStatusResponse(init) {
   return { ...init };
@@ -19611,7 +19611,7 @@ export function readUpdateTaskStatusResponse(r, end) {
   }
   return m;
 }
-export const UpdateTaskStatusResponse = messageType('docker.swarmkit.v1.UpdateTaskStatusResponse', createUpdateTaskStatusResponse, writeUpdateTaskStatusResponse, readUpdateTaskStatusResponse);
+export const UpdateTaskStatusResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateTaskStatusResponse', createUpdateTaskStatusResponse, writeUpdateTaskStatusResponse, readUpdateTaskStatusResponse);
 
 export function createUpdateVolumeStatusRequest(init) {
   return { sessionId: '', updates: emptyList, ...init };
@@ -19640,7 +19640,7 @@ export function readUpdateVolumeStatusRequest(r, end) {
   }
   return m;
 }
-export const UpdateVolumeStatusRequest = messageType('docker.swarmkit.v1.UpdateVolumeStatusRequest', createUpdateVolumeStatusRequest, writeUpdateVolumeStatusRequest, readUpdateVolumeStatusRequest);
+export const UpdateVolumeStatusRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateVolumeStatusRequest', createUpdateVolumeStatusRequest, writeUpdateVolumeStatusRequest, readUpdateVolumeStatusRequest);
 
 export function createUpdateVolumeStatusRequestVolumeStatusUpdate(init) {
   return { id: '', unpublished: false, ...init };
@@ -19669,7 +19669,7 @@ export function readUpdateVolumeStatusRequestVolumeStatusUpdate(r, end) {
   }
   return m;
 }
-export const UpdateVolumeStatusRequestVolumeStatusUpdate = messageType('docker.swarmkit.v1.UpdateVolumeStatusRequest.VolumeStatusUpdate', createUpdateVolumeStatusRequestVolumeStatusUpdate, writeUpdateVolumeStatusRequestVolumeStatusUpdate, readUpdateVolumeStatusRequestVolumeStatusUpdate);
+export const UpdateVolumeStatusRequestVolumeStatusUpdate = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateVolumeStatusRequest.VolumeStatusUpdate', createUpdateVolumeStatusRequestVolumeStatusUpdate, writeUpdateVolumeStatusRequestVolumeStatusUpdate, readUpdateVolumeStatusRequestVolumeStatusUpdate);
 
 export function createUpdateVolumeStatusResponse(init) {
   return { ...init };
@@ -19688,7 +19688,7 @@ export function readUpdateVolumeStatusResponse(r, end) {
   }
   return m;
 }
-export const UpdateVolumeStatusResponse = messageType('docker.swarmkit.v1.UpdateVolumeStatusResponse', createUpdateVolumeStatusResponse, writeUpdateVolumeStatusResponse, readUpdateVolumeStatusResponse);
+export const UpdateVolumeStatusResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateVolumeStatusResponse', createUpdateVolumeStatusResponse, writeUpdateVolumeStatusResponse, readUpdateVolumeStatusResponse);
 
 export function createTasksRequest(init) {
   return { sessionId: '', ...init };
@@ -19712,7 +19712,7 @@ export function readTasksRequest(r, end) {
   }
   return m;
 }
-export const TasksRequest = messageType('docker.swarmkit.v1.TasksRequest', createTasksRequest, writeTasksRequest, readTasksRequest);
+export const TasksRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.TasksRequest', createTasksRequest, writeTasksRequest, readTasksRequest);
 
 export function createTasksMessage(init) {
   return { tasks: emptyList, ...init };
@@ -19736,7 +19736,7 @@ export function readTasksMessage(r, end) {
   }
   return m;
 }
-export const TasksMessage = messageType('docker.swarmkit.v1.TasksMessage', createTasksMessage, writeTasksMessage, readTasksMessage);
+export const TasksMessage = /* @__PURE__ */ messageType('docker.swarmkit.v1.TasksMessage', createTasksMessage, writeTasksMessage, readTasksMessage);
 
 export function createAssignmentsRequest(init) {
   return { sessionId: '', ...init };
@@ -19760,7 +19760,7 @@ export function readAssignmentsRequest(r, end) {
   }
   return m;
 }
-export const AssignmentsRequest = messageType('docker.swarmkit.v1.AssignmentsRequest', createAssignmentsRequest, writeAssignmentsRequest, readAssignmentsRequest);
+export const AssignmentsRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.AssignmentsRequest', createAssignmentsRequest, writeAssignmentsRequest, readAssignmentsRequest);
 
 export function createAssignmentsMessage(init) {
   return { type: 0, appliesTo: '', resultsIn: '', changes: emptyList, ...init };
@@ -19799,7 +19799,7 @@ export function readAssignmentsMessage(r, end) {
   }
   return m;
 }
-export const AssignmentsMessage = messageType('docker.swarmkit.v1.AssignmentsMessage', createAssignmentsMessage, writeAssignmentsMessage, readAssignmentsMessage);
+export const AssignmentsMessage = /* @__PURE__ */ messageType('docker.swarmkit.v1.AssignmentsMessage', createAssignmentsMessage, writeAssignmentsMessage, readAssignmentsMessage);
 
 export function createWeightedPeer(init) {
   return { peer: undefined, weight: 0, ...init };
@@ -19828,7 +19828,7 @@ export function readWeightedPeer(r, end) {
   }
   return m;
 }
-export const WeightedPeer = messageType('docker.swarmkit.v1.WeightedPeer', createWeightedPeer, writeWeightedPeer, readWeightedPeer);
+export const WeightedPeer = /* @__PURE__ */ messageType('docker.swarmkit.v1.WeightedPeer', createWeightedPeer, writeWeightedPeer, readWeightedPeer);
 
 export function createHealthCheckRequest(init) {
   return { service: '', ...init };
@@ -19852,7 +19852,7 @@ export function readHealthCheckRequest(r, end) {
   }
   return m;
 }
-export const HealthCheckRequest = messageType('docker.swarmkit.v1.HealthCheckRequest', createHealthCheckRequest, writeHealthCheckRequest, readHealthCheckRequest);
+export const HealthCheckRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.HealthCheckRequest', createHealthCheckRequest, writeHealthCheckRequest, readHealthCheckRequest);
 
 export function createHealthCheckResponse(init) {
   return { status: 0, ...init };
@@ -19876,7 +19876,7 @@ export function readHealthCheckResponse(r, end) {
   }
   return m;
 }
-export const HealthCheckResponse = messageType('docker.swarmkit.v1.HealthCheckResponse', createHealthCheckResponse, writeHealthCheckResponse, readHealthCheckResponse);
+export const HealthCheckResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.HealthCheckResponse', createHealthCheckResponse, writeHealthCheckResponse, readHealthCheckResponse);
 
 export function createImageTag(init) {
   return { name: '', architecture: '', digest: '', nodeId: '', namedAtMs: 0, isBase: false, ...init };
@@ -19925,7 +19925,7 @@ export function readImageTag(r, end) {
   }
   return m;
 }
-export const ImageTag = messageType('docker.swarmkit.v1.ImageTag', createImageTag, writeImageTag, readImageTag);
+export const ImageTag = /* @__PURE__ */ messageType('docker.swarmkit.v1.ImageTag', createImageTag, writeImageTag, readImageTag);
 
 export function createSubscribeLogsRequest(init) {
   return { selector: undefined, options: undefined, ...init };
@@ -19954,7 +19954,7 @@ export function readSubscribeLogsRequest(r, end) {
   }
   return m;
 }
-export const SubscribeLogsRequest = messageType('docker.swarmkit.v1.SubscribeLogsRequest', createSubscribeLogsRequest, writeSubscribeLogsRequest, readSubscribeLogsRequest);
+export const SubscribeLogsRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.SubscribeLogsRequest', createSubscribeLogsRequest, writeSubscribeLogsRequest, readSubscribeLogsRequest);
 
 export function createSubscribeLogsMessage(init) {
   return { messages: emptyList, ...init };
@@ -19978,7 +19978,7 @@ export function readSubscribeLogsMessage(r, end) {
   }
   return m;
 }
-export const SubscribeLogsMessage = messageType('docker.swarmkit.v1.SubscribeLogsMessage', createSubscribeLogsMessage, writeSubscribeLogsMessage, readSubscribeLogsMessage);
+export const SubscribeLogsMessage = /* @__PURE__ */ messageType('docker.swarmkit.v1.SubscribeLogsMessage', createSubscribeLogsMessage, writeSubscribeLogsMessage, readSubscribeLogsMessage);
 
 export function createListenSubscriptionsRequest(init) {
   return { ...init };
@@ -19997,7 +19997,7 @@ export function readListenSubscriptionsRequest(r, end) {
   }
   return m;
 }
-export const ListenSubscriptionsRequest = messageType('docker.swarmkit.v1.ListenSubscriptionsRequest', createListenSubscriptionsRequest, writeListenSubscriptionsRequest, readListenSubscriptionsRequest);
+export const ListenSubscriptionsRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListenSubscriptionsRequest', createListenSubscriptionsRequest, writeListenSubscriptionsRequest, readListenSubscriptionsRequest);
 
 export function createSubscriptionMessage(init) {
   return { id: '', selector: undefined, options: undefined, close: false, ...init };
@@ -20036,7 +20036,7 @@ export function readSubscriptionMessage(r, end) {
   }
   return m;
 }
-export const SubscriptionMessage = messageType('docker.swarmkit.v1.SubscriptionMessage', createSubscriptionMessage, writeSubscriptionMessage, readSubscriptionMessage);
+export const SubscriptionMessage = /* @__PURE__ */ messageType('docker.swarmkit.v1.SubscriptionMessage', createSubscriptionMessage, writeSubscriptionMessage, readSubscriptionMessage);
 
 export function createPublishLogsMessage(init) {
   return { subscriptionId: '', messages: emptyList, close: false, ...init };
@@ -20070,7 +20070,7 @@ export function readPublishLogsMessage(r, end) {
   }
   return m;
 }
-export const PublishLogsMessage = messageType('docker.swarmkit.v1.PublishLogsMessage', createPublishLogsMessage, writePublishLogsMessage, readPublishLogsMessage);
+export const PublishLogsMessage = /* @__PURE__ */ messageType('docker.swarmkit.v1.PublishLogsMessage', createPublishLogsMessage, writePublishLogsMessage, readPublishLogsMessage);
 
 export function createPublishLogsResponse(init) {
   return { ...init };
@@ -20089,7 +20089,7 @@ export function readPublishLogsResponse(r, end) {
   }
   return m;
 }
-export const PublishLogsResponse = messageType('docker.swarmkit.v1.PublishLogsResponse', createPublishLogsResponse, writePublishLogsResponse, readPublishLogsResponse);
+export const PublishLogsResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.PublishLogsResponse', createPublishLogsResponse, writePublishLogsResponse, readPublishLogsResponse);
 
 export function createLogSubscriptionOptions(init) {
   return { streams: emptyList, follow: false, tail: 0, since: undefined, ...init };
@@ -20135,7 +20135,7 @@ export function readLogSubscriptionOptions(r, end) {
   }
   return m;
 }
-export const LogSubscriptionOptions = messageType('docker.swarmkit.v1.LogSubscriptionOptions', createLogSubscriptionOptions, writeLogSubscriptionOptions, readLogSubscriptionOptions);
+export const LogSubscriptionOptions = /* @__PURE__ */ messageType('docker.swarmkit.v1.LogSubscriptionOptions', createLogSubscriptionOptions, writeLogSubscriptionOptions, readLogSubscriptionOptions);
 
 export function createLogSelector(init) {
   return { serviceIds: emptyList, nodeIds: emptyList, taskIds: emptyList, ...init };
@@ -20169,7 +20169,7 @@ export function readLogSelector(r, end) {
   }
   return m;
 }
-export const LogSelector = messageType('docker.swarmkit.v1.LogSelector', createLogSelector, writeLogSelector, readLogSelector);
+export const LogSelector = /* @__PURE__ */ messageType('docker.swarmkit.v1.LogSelector', createLogSelector, writeLogSelector, readLogSelector);
 
 export function createLogMessage(init) {
   return { context: undefined, timestamp: undefined, stream: 0, data: emptyBytes, attrs: emptyList, ...init };
@@ -20213,7 +20213,7 @@ export function readLogMessage(r, end) {
   }
   return m;
 }
-export const LogMessage = messageType('docker.swarmkit.v1.LogMessage', createLogMessage, writeLogMessage, readLogMessage);
+export const LogMessage = /* @__PURE__ */ messageType('docker.swarmkit.v1.LogMessage', createLogMessage, writeLogMessage, readLogMessage);
 
 export function createAttachNetworkRequest(init) {
   return { config: undefined, containerId: '', containerName: '', ...init };
@@ -20247,7 +20247,7 @@ export function readAttachNetworkRequest(r, end) {
   }
   return m;
 }
-export const AttachNetworkRequest = messageType('docker.swarmkit.v1.AttachNetworkRequest', createAttachNetworkRequest, writeAttachNetworkRequest, readAttachNetworkRequest);
+export const AttachNetworkRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.AttachNetworkRequest', createAttachNetworkRequest, writeAttachNetworkRequest, readAttachNetworkRequest);
 
 export function createAttachNetworkResponse(init) {
   return { attachmentId: '', ...init };
@@ -20271,7 +20271,7 @@ export function readAttachNetworkResponse(r, end) {
   }
   return m;
 }
-export const AttachNetworkResponse = messageType('docker.swarmkit.v1.AttachNetworkResponse', createAttachNetworkResponse, writeAttachNetworkResponse, readAttachNetworkResponse);
+export const AttachNetworkResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.AttachNetworkResponse', createAttachNetworkResponse, writeAttachNetworkResponse, readAttachNetworkResponse);
 
 export function createDetachNetworkRequest(init) {
   return { attachmentId: '', ...init };
@@ -20295,7 +20295,7 @@ export function readDetachNetworkRequest(r, end) {
   }
   return m;
 }
-export const DetachNetworkRequest = messageType('docker.swarmkit.v1.DetachNetworkRequest', createDetachNetworkRequest, writeDetachNetworkRequest, readDetachNetworkRequest);
+export const DetachNetworkRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.DetachNetworkRequest', createDetachNetworkRequest, writeDetachNetworkRequest, readDetachNetworkRequest);
 
 export function createDetachNetworkResponse(init) {
   return { ...init };
@@ -20314,7 +20314,7 @@ export function readDetachNetworkResponse(r, end) {
   }
   return m;
 }
-export const DetachNetworkResponse = messageType('docker.swarmkit.v1.DetachNetworkResponse', createDetachNetworkResponse, writeDetachNetworkResponse, readDetachNetworkResponse);
+export const DetachNetworkResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.DetachNetworkResponse', createDetachNetworkResponse, writeDetachNetworkResponse, readDetachNetworkResponse);
 
 export function createWatchRequest(init) {
   return { entries: emptyList, resumeFrom: undefined, includeOldObject: false, ...init };
@@ -20348,7 +20348,7 @@ export function readWatchRequest(r, end) {
   }
   return m;
 }
-export const WatchRequest = messageType('docker.swarmkit.v1.WatchRequest', createWatchRequest, writeWatchRequest, readWatchRequest);
+export const WatchRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.WatchRequest', createWatchRequest, writeWatchRequest, readWatchRequest);
 
 export function createWatchRequestWatchEntry(init) {
   return { kind: '', action: 0, filters: emptyList, ...init };
@@ -20382,7 +20382,7 @@ export function readWatchRequestWatchEntry(r, end) {
   }
   return m;
 }
-export const WatchRequestWatchEntry = messageType('docker.swarmkit.v1.WatchRequest.WatchEntry', createWatchRequestWatchEntry, writeWatchRequestWatchEntry, readWatchRequestWatchEntry);
+export const WatchRequestWatchEntry = /* @__PURE__ */ messageType('docker.swarmkit.v1.WatchRequest.WatchEntry', createWatchRequestWatchEntry, writeWatchRequestWatchEntry, readWatchRequestWatchEntry);
 
 export function createWatchMessage(init) {
   return { events: emptyList, version: undefined, ...init };
@@ -20411,7 +20411,7 @@ export function readWatchMessage(r, end) {
   }
   return m;
 }
-export const WatchMessage = messageType('docker.swarmkit.v1.WatchMessage', createWatchMessage, writeWatchMessage, readWatchMessage);
+export const WatchMessage = /* @__PURE__ */ messageType('docker.swarmkit.v1.WatchMessage', createWatchMessage, writeWatchMessage, readWatchMessage);
 
 export function createWatchMessageEvent(init) {
   return { action: 0, object: undefined, oldObject: undefined, ...init };
@@ -20445,7 +20445,7 @@ export function readWatchMessageEvent(r, end) {
   }
   return m;
 }
-export const WatchMessageEvent = messageType('docker.swarmkit.v1.WatchMessage.Event', createWatchMessageEvent, writeWatchMessageEvent, readWatchMessageEvent);
+export const WatchMessageEvent = /* @__PURE__ */ messageType('docker.swarmkit.v1.WatchMessage.Event', createWatchMessageEvent, writeWatchMessageEvent, readWatchMessageEvent);
 
 export const CAService = {
   name: 'docker.swarmkit.v1.CA',

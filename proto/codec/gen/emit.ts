@@ -7,6 +7,9 @@ import type protobuf from 'protobufjs';
 import { defaultText, type Refer, readLines, tsType, writeLines } from './field.ts';
 import { fileOf, type Module, nameOf } from './schema.ts';
 
+/** Lets a bundle leave out the codecs and enums that its program does not use. */
+const pure = '/* @__PURE__ */';
+
 const header = '// Generated from the .proto files by `npm run gen`. Do not edit.\n';
 const rolesOption = '(shoal.v1.roles)';
 const readOnlyOption = '(shoal.v1.read_only)';
@@ -80,14 +83,14 @@ function emitMessage(message: protobuf.Type, refer: Refer): string[] {
     '  }',
     '  return m;',
     '}',
-    `export const ${name} = messageType('${message.fullName.slice(1)}', create${name}, write${name}, read${name});`,
+    `export const ${name} = ${pure} messageType('${message.fullName.slice(1)}', create${name}, write${name}, read${name});`,
     '',
   ];
 }
 
 function emitEnum(type: protobuf.Enum): string[] {
   const entries = Object.entries(type.values).map(([key, value]) => `  ${key}: ${value},`);
-  return [`export const ${nameOf(type)} = globalThis.Object.freeze({`, ...entries, '});', ''];
+  return [`export const ${nameOf(type)} = ${pure} globalThis.Object.freeze({`, ...entries, '});', ''];
 }
 
 function methodKey(method: protobuf.Method): string {

@@ -27,7 +27,7 @@ export function readInfoResponse(r, end) {
   }
   return m;
 }
-export const InfoResponse = messageType('moby.buildkit.v1.InfoResponse', createInfoResponse, writeInfoResponse, readInfoResponse);
+export const InfoResponse = /* @__PURE__ */ messageType('moby.buildkit.v1.InfoResponse', createInfoResponse, writeInfoResponse, readInfoResponse);
 
 export function createVersion(init) {
   return { package: '', version: '', ...init };
@@ -56,7 +56,7 @@ export function readVersion(r, end) {
   }
   return m;
 }
-export const Version = messageType('moby.buildkit.v1.Version', createVersion, writeVersion, readVersion);
+export const Version = /* @__PURE__ */ messageType('moby.buildkit.v1.Version', createVersion, writeVersion, readVersion);
 
 export function createListWorkersResponse(init) {
   return { workers: emptyList, ...init };
@@ -80,7 +80,7 @@ export function readListWorkersResponse(r, end) {
   }
   return m;
 }
-export const ListWorkersResponse = messageType('moby.buildkit.v1.ListWorkersResponse', createListWorkersResponse, writeListWorkersResponse, readListWorkersResponse);
+export const ListWorkersResponse = /* @__PURE__ */ messageType('moby.buildkit.v1.ListWorkersResponse', createListWorkersResponse, writeListWorkersResponse, readListWorkersResponse);
 
 export function createWorker(init) {
   return { id: '', labels: emptyMap, platforms: emptyList, version: undefined, ...init };
@@ -132,7 +132,7 @@ export function readWorker(r, end) {
   }
   return m;
 }
-export const Worker = messageType('moby.buildkit.v1.Worker', createWorker, writeWorker, readWorker);
+export const Worker = /* @__PURE__ */ messageType('moby.buildkit.v1.Worker', createWorker, writeWorker, readWorker);
 
 export function createSolveRequest(init) {
   return { ref: '', definition: undefined, exporter: '', exporterOptions: emptyMap, session: '', frontend: '', frontendOptions: emptyMap, cache: undefined, entitlements: emptyList, frontendInputs: emptyMap, sourcePolicy: undefined, exporters: emptyList, hasSessionExporter: false, policySession: '', proxiesNetwork: false, ...init };
@@ -265,7 +265,7 @@ export function readSolveRequest(r, end) {
   }
   return m;
 }
-export const SolveRequest = messageType('moby.buildkit.v1.SolveRequest', createSolveRequest, writeSolveRequest, readSolveRequest);
+export const SolveRequest = /* @__PURE__ */ messageType('moby.buildkit.v1.SolveRequest', createSolveRequest, writeSolveRequest, readSolveRequest);
 
 export function createSourcePolicy(init) {
   return { rules: emptyList, ...init };
@@ -289,7 +289,7 @@ export function readSourcePolicy(r, end) {
   }
   return m;
 }
-export const SourcePolicy = messageType('moby.buildkit.v1.SourcePolicy', createSourcePolicy, writeSourcePolicy, readSourcePolicy);
+export const SourcePolicy = /* @__PURE__ */ messageType('moby.buildkit.v1.SourcePolicy', createSourcePolicy, writeSourcePolicy, readSourcePolicy);
 
 export function createCacheOptions(init) {
   return { exports: emptyList, ...init };
@@ -313,7 +313,7 @@ export function readCacheOptions(r, end) {
   }
   return m;
 }
-export const CacheOptions = messageType('moby.buildkit.v1.CacheOptions', createCacheOptions, writeCacheOptions, readCacheOptions);
+export const CacheOptions = /* @__PURE__ */ messageType('moby.buildkit.v1.CacheOptions', createCacheOptions, writeCacheOptions, readCacheOptions);
 
 export function createExporter(init) {
   return { type: '', options: emptyMap, ...init };
@@ -355,7 +355,7 @@ export function readExporter(r, end) {
   }
   return m;
 }
-export const Exporter = messageType('moby.buildkit.v1.Exporter', createExporter, writeExporter, readExporter);
+export const Exporter = /* @__PURE__ */ messageType('moby.buildkit.v1.Exporter', createExporter, writeExporter, readExporter);
 
 export function createSolveResponse(init) {
   return { exported: emptyMap, ...init };
@@ -392,7 +392,7 @@ export function readSolveResponse(r, end) {
   }
   return m;
 }
-export const SolveResponse = messageType('moby.buildkit.v1.SolveResponse', createSolveResponse, writeSolveResponse, readSolveResponse);
+export const SolveResponse = /* @__PURE__ */ messageType('moby.buildkit.v1.SolveResponse', createSolveResponse, writeSolveResponse, readSolveResponse);
 
 export function createStatusRequest(init) {
   return { ref: '', ...init };
@@ -416,7 +416,7 @@ export function readStatusRequest(r, end) {
   }
   return m;
 }
-export const StatusRequest = messageType('moby.buildkit.v1.StatusRequest', createStatusRequest, writeStatusRequest, readStatusRequest);
+export const StatusRequest = /* @__PURE__ */ messageType('moby.buildkit.v1.StatusRequest', createStatusRequest, writeStatusRequest, readStatusRequest);
 
 export function createStatusResponse(init) {
   return { vertexes: emptyList, statuses: emptyList, logs: emptyList, warnings: emptyList, ...init };
@@ -455,7 +455,7 @@ export function readStatusResponse(r, end) {
   }
   return m;
 }
-export const StatusResponse = messageType('moby.buildkit.v1.StatusResponse', createStatusResponse, writeStatusResponse, readStatusResponse);
+export const StatusResponse = /* @__PURE__ */ messageType('moby.buildkit.v1.StatusResponse', createStatusResponse, writeStatusResponse, readStatusResponse);
 
 export function createVertex(init) {
   return { digest: '', name: '', cached: false, started: undefined, completed: undefined, error: '', ...init };
@@ -504,7 +504,7 @@ export function readVertex(r, end) {
   }
   return m;
 }
-export const Vertex = messageType('moby.buildkit.v1.Vertex', createVertex, writeVertex, readVertex);
+export const Vertex = /* @__PURE__ */ messageType('moby.buildkit.v1.Vertex', createVertex, writeVertex, readVertex);
 
 export function createVertexStatus(init) {
   return { id: '', vertex: '', current: 0, total: 0, timestamp: undefined, started: undefined, completed: undefined, ...init };
@@ -558,7 +558,7 @@ export function readVertexStatus(r, end) {
   }
   return m;
 }
-export const VertexStatus = messageType('moby.buildkit.v1.VertexStatus', createVertexStatus, writeVertexStatus, readVertexStatus);
+export const VertexStatus = /* @__PURE__ */ messageType('moby.buildkit.v1.VertexStatus', createVertexStatus, writeVertexStatus, readVertexStatus);
 
 export function createVertexLog(init) {
   return { vertex: '', timestamp: undefined, stream: 0, text: emptyBytes, ...init };
@@ -597,7 +597,7 @@ export function readVertexLog(r, end) {
   }
   return m;
 }
-export const VertexLog = messageType('moby.buildkit.v1.VertexLog', createVertexLog, writeVertexLog, readVertexLog);
+export const VertexLog = /* @__PURE__ */ messageType('moby.buildkit.v1.VertexLog', createVertexLog, writeVertexLog, readVertexLog);
 
 export function createVertexWarning(init) {
   return { vertex: '', level: 0, text: emptyBytes, ...init };
@@ -631,7 +631,7 @@ export function readVertexWarning(r, end) {
   }
   return m;
 }
-export const VertexWarning = messageType('moby.buildkit.v1.VertexWarning', createVertexWarning, writeVertexWarning, readVertexWarning);
+export const VertexWarning = /* @__PURE__ */ messageType('moby.buildkit.v1.VertexWarning', createVertexWarning, writeVertexWarning, readVertexWarning);
 
 export function createDiskUsageRequest(init) {
   return { filters: emptyList, ageNs: 0, ...init };
@@ -660,7 +660,7 @@ export function readDiskUsageRequest(r, end) {
   }
   return m;
 }
-export const DiskUsageRequest = messageType('moby.buildkit.v1.DiskUsageRequest', createDiskUsageRequest, writeDiskUsageRequest, readDiskUsageRequest);
+export const DiskUsageRequest = /* @__PURE__ */ messageType('moby.buildkit.v1.DiskUsageRequest', createDiskUsageRequest, writeDiskUsageRequest, readDiskUsageRequest);
 
 export function createDiskUsageResponse(init) {
   return { records: emptyList, ...init };
@@ -684,7 +684,7 @@ export function readDiskUsageResponse(r, end) {
   }
   return m;
 }
-export const DiskUsageResponse = messageType('moby.buildkit.v1.DiskUsageResponse', createDiskUsageResponse, writeDiskUsageResponse, readDiskUsageResponse);
+export const DiskUsageResponse = /* @__PURE__ */ messageType('moby.buildkit.v1.DiskUsageResponse', createDiskUsageResponse, writeDiskUsageResponse, readDiskUsageResponse);
 
 export function createPruneRequest(init) {
   return { filters: emptyList, all: false, ageNs: 0, reservedBytes: 0, usedBytesMax: 0, freeBytesMin: 0, ...init };
@@ -733,7 +733,7 @@ export function readPruneRequest(r, end) {
   }
   return m;
 }
-export const PruneRequest = messageType('moby.buildkit.v1.PruneRequest', createPruneRequest, writePruneRequest, readPruneRequest);
+export const PruneRequest = /* @__PURE__ */ messageType('moby.buildkit.v1.PruneRequest', createPruneRequest, writePruneRequest, readPruneRequest);
 
 export function createUsageRecord(init) {
   return { id: '', mutable: false, inUse: false, size: 0, createdAt: undefined, lastUsedAt: undefined, usageCount: 0, description: '', type: '', shared: false, ...init };
@@ -802,7 +802,7 @@ export function readUsageRecord(r, end) {
   }
   return m;
 }
-export const UsageRecord = messageType('moby.buildkit.v1.UsageRecord', createUsageRecord, writeUsageRecord, readUsageRecord);
+export const UsageRecord = /* @__PURE__ */ messageType('moby.buildkit.v1.UsageRecord', createUsageRecord, writeUsageRecord, readUsageRecord);
 
 export const ControlService = {
   name: 'moby.buildkit.v1.Control',

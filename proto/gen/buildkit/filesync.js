@@ -25,7 +25,7 @@ export function readBytesMessage(r, end) {
   }
   return m;
 }
-export const BytesMessage = messageType('moby.filesync.v1.BytesMessage', createBytesMessage, writeBytesMessage, readBytesMessage);
+export const BytesMessage = /* @__PURE__ */ messageType('moby.filesync.v1.BytesMessage', createBytesMessage, writeBytesMessage, readBytesMessage);
 
 export function createCredentialsRequest(init) {
   return { host: '', ...init };
@@ -49,7 +49,7 @@ export function readCredentialsRequest(r, end) {
   }
   return m;
 }
-export const CredentialsRequest = messageType('moby.filesync.v1.CredentialsRequest', createCredentialsRequest, writeCredentialsRequest, readCredentialsRequest);
+export const CredentialsRequest = /* @__PURE__ */ messageType('moby.filesync.v1.CredentialsRequest', createCredentialsRequest, writeCredentialsRequest, readCredentialsRequest);
 
 export function createCredentialsResponse(init) {
   return { username: '', secret: '', ...init };
@@ -78,7 +78,7 @@ export function readCredentialsResponse(r, end) {
   }
   return m;
 }
-export const CredentialsResponse = messageType('moby.filesync.v1.CredentialsResponse', createCredentialsResponse, writeCredentialsResponse, readCredentialsResponse);
+export const CredentialsResponse = /* @__PURE__ */ messageType('moby.filesync.v1.CredentialsResponse', createCredentialsResponse, writeCredentialsResponse, readCredentialsResponse);
 
 export const FileSyncService = {
   name: 'moby.filesync.v1.FileSync',

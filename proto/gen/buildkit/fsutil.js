@@ -2,7 +2,7 @@
 
 import { emptyBytes, emptyMap, messageType, readBytes, readEnd, readInt64, withEntry, writeInt64 } from '#proto/codec/runtime';
 
-export const PacketType = globalThis.Object.freeze({
+export const PacketType = /* @__PURE__ */ globalThis.Object.freeze({
   STAT: 0,
   REQUEST: 1,
   DATA: 2,
@@ -90,7 +90,7 @@ export function readStat(r, end) {
   }
   return m;
 }
-export const Stat = messageType('fsutil.types.Stat', createStat, writeStat, readStat);
+export const Stat = /* @__PURE__ */ messageType('fsutil.types.Stat', createStat, writeStat, readStat);
 
 export function createPacket(init) {
   return { type: 0, stat: undefined, id: 0, data: emptyBytes, ...init };
@@ -129,4 +129,4 @@ export function readPacket(r, end) {
   }
   return m;
 }
-export const Packet = messageType('fsutil.types.Packet', createPacket, writePacket, readPacket);
+export const Packet = /* @__PURE__ */ messageType('fsutil.types.Packet', createPacket, writePacket, readPacket);

@@ -32,7 +32,7 @@ export function readCapabilities(r, end) {
   }
   return m;
 }
-export const Capabilities = messageType('moby.buildkit.v1.frontend.Capabilities', createCapabilities, writeCapabilities, readCapabilities);
+export const Capabilities = /* @__PURE__ */ messageType('moby.buildkit.v1.frontend.Capabilities', createCapabilities, writeCapabilities, readCapabilities);
 
 export function createCapability(init) {
   return { id: '', enabled: false, disabledReason: '', ...init };
@@ -66,7 +66,7 @@ export function readCapability(r, end) {
   }
   return m;
 }
-export const Capability = messageType('moby.buildkit.v1.frontend.Capability', createCapability, writeCapability, readCapability);
+export const Capability = /* @__PURE__ */ messageType('moby.buildkit.v1.frontend.Capability', createCapability, writeCapability, readCapability);
 
 export function createBridgeSolveRequest(init) {
   return { definition: undefined, frontend: '', frontendOptions: emptyMap, frontendInputs: emptyMap, ...init };
@@ -131,7 +131,7 @@ export function readBridgeSolveRequest(r, end) {
   }
   return m;
 }
-export const BridgeSolveRequest = messageType('moby.buildkit.v1.frontend.BridgeSolveRequest', createBridgeSolveRequest, writeBridgeSolveRequest, readBridgeSolveRequest);
+export const BridgeSolveRequest = /* @__PURE__ */ messageType('moby.buildkit.v1.frontend.BridgeSolveRequest', createBridgeSolveRequest, writeBridgeSolveRequest, readBridgeSolveRequest);
 
 export function createBridgeSolveResponse(init) {
   return { result: undefined, ...init };
@@ -155,7 +155,7 @@ export function readBridgeSolveResponse(r, end) {
   }
   return m;
 }
-export const BridgeSolveResponse = messageType('moby.buildkit.v1.frontend.BridgeSolveResponse', createBridgeSolveResponse, writeBridgeSolveResponse, readBridgeSolveResponse);
+export const BridgeSolveResponse = /* @__PURE__ */ messageType('moby.buildkit.v1.frontend.BridgeSolveResponse', createBridgeSolveResponse, writeBridgeSolveResponse, readBridgeSolveResponse);
 
 export function createResult(init) {
   return { ref: undefined, metadata: emptyMap, ...init };
@@ -197,7 +197,7 @@ export function readResult(r, end) {
   }
   return m;
 }
-export const Result = messageType('moby.buildkit.v1.frontend.Result', createResult, writeResult, readResult);
+export const Result = /* @__PURE__ */ messageType('moby.buildkit.v1.frontend.Result', createResult, writeResult, readResult);
 
 export function createRef(init) {
   return { id: '', definition: undefined, ...init };
@@ -226,7 +226,7 @@ export function readRef(r, end) {
   }
   return m;
 }
-export const Ref = messageType('moby.buildkit.v1.frontend.Ref', createRef, writeRef, readRef);
+export const Ref = /* @__PURE__ */ messageType('moby.buildkit.v1.frontend.Ref', createRef, writeRef, readRef);
 
 export function createFileRequest(init) {
   return { ref: '', path: '', ...init };
@@ -255,7 +255,7 @@ export function readFileRequest(r, end) {
   }
   return m;
 }
-export const FileRequest = messageType('moby.buildkit.v1.frontend.FileRequest', createFileRequest, writeFileRequest, readFileRequest);
+export const FileRequest = /* @__PURE__ */ messageType('moby.buildkit.v1.frontend.FileRequest', createFileRequest, writeFileRequest, readFileRequest);
 
 export function createReturnRequest(init) {
   return { result: undefined, error: undefined, ...init };
@@ -284,7 +284,7 @@ export function readReturnRequest(r, end) {
   }
   return m;
 }
-export const ReturnRequest = messageType('moby.buildkit.v1.frontend.ReturnRequest', createReturnRequest, writeReturnRequest, readReturnRequest);
+export const ReturnRequest = /* @__PURE__ */ messageType('moby.buildkit.v1.frontend.ReturnRequest', createReturnRequest, writeReturnRequest, readReturnRequest);
 
 export const LLBBridgeService = {
   name: 'moby.buildkit.v1.frontend.LLBBridge',

@@ -43,7 +43,7 @@ export function readDefinition(r, end) {
   }
   return m;
 }
-export const Definition = messageType('pb.Definition', createDefinition, writeDefinition, readDefinition);
+export const Definition = /* @__PURE__ */ messageType('pb.Definition', createDefinition, writeDefinition, readDefinition);
 
 export function createOp(init) {
   return { inputs: emptyList, source: undefined, ...init };
@@ -72,7 +72,7 @@ export function readOp(r, end) {
   }
   return m;
 }
-export const Op = messageType('pb.Op', createOp, writeOp, readOp);
+export const Op = /* @__PURE__ */ messageType('pb.Op', createOp, writeOp, readOp);
 
 export function createInput(init) {
   return { digest: '', ...init };
@@ -96,7 +96,7 @@ export function readInput(r, end) {
   }
   return m;
 }
-export const Input = messageType('pb.Input', createInput, writeInput, readInput);
+export const Input = /* @__PURE__ */ messageType('pb.Input', createInput, writeInput, readInput);
 
 export function createSourceOp(init) {
   return { identifier: '', ...init };
@@ -120,7 +120,7 @@ export function readSourceOp(r, end) {
   }
   return m;
 }
-export const SourceOp = messageType('pb.SourceOp', createSourceOp, writeSourceOp, readSourceOp);
+export const SourceOp = /* @__PURE__ */ messageType('pb.SourceOp', createSourceOp, writeSourceOp, readSourceOp);
 
 export function createPlatform(init) {
   return { architecture: '', os: '', variant: '', ...init };
@@ -154,4 +154,4 @@ export function readPlatform(r, end) {
   }
   return m;
 }
-export const Platform = messageType('pb.Platform', createPlatform, writePlatform, readPlatform);
+export const Platform = /* @__PURE__ */ messageType('pb.Platform', createPlatform, writePlatform, readPlatform);

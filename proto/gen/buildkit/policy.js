@@ -3,7 +3,7 @@
 import { messageType, readEnd } from '#proto/codec/runtime';
 import { Empty, createEmpty, readEmpty, writeEmpty } from '../google.js';
 
-export const DecisionAction = globalThis.Object.freeze({
+export const DecisionAction = /* @__PURE__ */ globalThis.Object.freeze({
   ALLOW: 0,
   DENY: 1,
   CONVERT: 2,
@@ -31,7 +31,7 @@ export function readCheckPolicyResponse(r, end) {
   }
   return m;
 }
-export const CheckPolicyResponse = messageType('moby.buildkit.v1.sourcepolicy.policysession.CheckPolicyResponse', createCheckPolicyResponse, writeCheckPolicyResponse, readCheckPolicyResponse);
+export const CheckPolicyResponse = /* @__PURE__ */ messageType('moby.buildkit.v1.sourcepolicy.policysession.CheckPolicyResponse', createCheckPolicyResponse, writeCheckPolicyResponse, readCheckPolicyResponse);
 
 export function createDecision(init) {
   return { action: 0, ...init };
@@ -55,7 +55,7 @@ export function readDecision(r, end) {
   }
   return m;
 }
-export const Decision = messageType('moby.buildkit.v1.sourcepolicy.policysession.Decision', createDecision, writeDecision, readDecision);
+export const Decision = /* @__PURE__ */ messageType('moby.buildkit.v1.sourcepolicy.policysession.Decision', createDecision, writeDecision, readDecision);
 
 export const PolicyVerifierService = {
   name: 'moby.buildkit.v1.sourcepolicy.policysession.PolicyVerifier',

@@ -24,7 +24,7 @@ export function readGetSecretRequest(r, end) {
   }
   return m;
 }
-export const GetSecretRequest = messageType('moby.buildkit.secrets.v1.GetSecretRequest', createGetSecretRequest, writeGetSecretRequest, readGetSecretRequest);
+export const GetSecretRequest = /* @__PURE__ */ messageType('moby.buildkit.secrets.v1.GetSecretRequest', createGetSecretRequest, writeGetSecretRequest, readGetSecretRequest);
 
 export function createGetSecretResponse(init) {
   return { data: emptyBytes, ...init };
@@ -48,7 +48,7 @@ export function readGetSecretResponse(r, end) {
   }
   return m;
 }
-export const GetSecretResponse = messageType('moby.buildkit.secrets.v1.GetSecretResponse', createGetSecretResponse, writeGetSecretResponse, readGetSecretResponse);
+export const GetSecretResponse = /* @__PURE__ */ messageType('moby.buildkit.secrets.v1.GetSecretResponse', createGetSecretResponse, writeGetSecretResponse, readGetSecretResponse);
 
 export const SecretsService = {
   name: 'moby.buildkit.secrets.v1.Secrets',

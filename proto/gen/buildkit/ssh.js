@@ -26,7 +26,7 @@ export function readCheckAgentRequest(r, end) {
   }
   return m;
 }
-export const CheckAgentRequest = messageType('moby.sshforward.v1.CheckAgentRequest', createCheckAgentRequest, writeCheckAgentRequest, readCheckAgentRequest);
+export const CheckAgentRequest = /* @__PURE__ */ messageType('moby.sshforward.v1.CheckAgentRequest', createCheckAgentRequest, writeCheckAgentRequest, readCheckAgentRequest);
 
 export const SSHService = {
   name: 'moby.sshforward.v1.SSH',

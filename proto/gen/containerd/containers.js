@@ -101,7 +101,7 @@ export function readContainer(r, end) {
   }
   return m;
 }
-export const Container = messageType('containerd.services.containers.v1.Container', createContainer, writeContainer, readContainer);
+export const Container = /* @__PURE__ */ messageType('containerd.services.containers.v1.Container', createContainer, writeContainer, readContainer);
 
 export function createContainerRuntime(init) {
   return { name: '', options: undefined, ...init };
@@ -130,7 +130,7 @@ export function readContainerRuntime(r, end) {
   }
   return m;
 }
-export const ContainerRuntime = messageType('containerd.services.containers.v1.Container.Runtime', createContainerRuntime, writeContainerRuntime, readContainerRuntime);
+export const ContainerRuntime = /* @__PURE__ */ messageType('containerd.services.containers.v1.Container.Runtime', createContainerRuntime, writeContainerRuntime, readContainerRuntime);
 
 export function createGetContainerRequest(init) {
   return { id: '', ...init };
@@ -154,7 +154,7 @@ export function readGetContainerRequest(r, end) {
   }
   return m;
 }
-export const GetContainerRequest = messageType('containerd.services.containers.v1.GetContainerRequest', createGetContainerRequest, writeGetContainerRequest, readGetContainerRequest);
+export const GetContainerRequest = /* @__PURE__ */ messageType('containerd.services.containers.v1.GetContainerRequest', createGetContainerRequest, writeGetContainerRequest, readGetContainerRequest);
 
 export function createGetContainerResponse(init) {
   return { container: undefined, ...init };
@@ -178,7 +178,7 @@ export function readGetContainerResponse(r, end) {
   }
   return m;
 }
-export const GetContainerResponse = messageType('containerd.services.containers.v1.GetContainerResponse', createGetContainerResponse, writeGetContainerResponse, readGetContainerResponse);
+export const GetContainerResponse = /* @__PURE__ */ messageType('containerd.services.containers.v1.GetContainerResponse', createGetContainerResponse, writeGetContainerResponse, readGetContainerResponse);
 
 export function createListContainersRequest(init) {
   return { filters: emptyList, ...init };
@@ -202,7 +202,7 @@ export function readListContainersRequest(r, end) {
   }
   return m;
 }
-export const ListContainersRequest = messageType('containerd.services.containers.v1.ListContainersRequest', createListContainersRequest, writeListContainersRequest, readListContainersRequest);
+export const ListContainersRequest = /* @__PURE__ */ messageType('containerd.services.containers.v1.ListContainersRequest', createListContainersRequest, writeListContainersRequest, readListContainersRequest);
 
 export function createListContainersResponse(init) {
   return { containers: emptyList, ...init };
@@ -226,7 +226,7 @@ export function readListContainersResponse(r, end) {
   }
   return m;
 }
-export const ListContainersResponse = messageType('containerd.services.containers.v1.ListContainersResponse', createListContainersResponse, writeListContainersResponse, readListContainersResponse);
+export const ListContainersResponse = /* @__PURE__ */ messageType('containerd.services.containers.v1.ListContainersResponse', createListContainersResponse, writeListContainersResponse, readListContainersResponse);
 
 export function createCreateContainerRequest(init) {
   return { container: undefined, ...init };
@@ -250,7 +250,7 @@ export function readCreateContainerRequest(r, end) {
   }
   return m;
 }
-export const CreateContainerRequest = messageType('containerd.services.containers.v1.CreateContainerRequest', createCreateContainerRequest, writeCreateContainerRequest, readCreateContainerRequest);
+export const CreateContainerRequest = /* @__PURE__ */ messageType('containerd.services.containers.v1.CreateContainerRequest', createCreateContainerRequest, writeCreateContainerRequest, readCreateContainerRequest);
 
 export function createCreateContainerResponse(init) {
   return { container: undefined, ...init };
@@ -274,7 +274,7 @@ export function readCreateContainerResponse(r, end) {
   }
   return m;
 }
-export const CreateContainerResponse = messageType('containerd.services.containers.v1.CreateContainerResponse', createCreateContainerResponse, writeCreateContainerResponse, readCreateContainerResponse);
+export const CreateContainerResponse = /* @__PURE__ */ messageType('containerd.services.containers.v1.CreateContainerResponse', createCreateContainerResponse, writeCreateContainerResponse, readCreateContainerResponse);
 
 export function createUpdateContainerRequest(init) {
   return { container: undefined, updateMask: undefined, ...init };
@@ -303,7 +303,7 @@ export function readUpdateContainerRequest(r, end) {
   }
   return m;
 }
-export const UpdateContainerRequest = messageType('containerd.services.containers.v1.UpdateContainerRequest', createUpdateContainerRequest, writeUpdateContainerRequest, readUpdateContainerRequest);
+export const UpdateContainerRequest = /* @__PURE__ */ messageType('containerd.services.containers.v1.UpdateContainerRequest', createUpdateContainerRequest, writeUpdateContainerRequest, readUpdateContainerRequest);
 
 export function createUpdateContainerResponse(init) {
   return { container: undefined, ...init };
@@ -327,7 +327,7 @@ export function readUpdateContainerResponse(r, end) {
   }
   return m;
 }
-export const UpdateContainerResponse = messageType('containerd.services.containers.v1.UpdateContainerResponse', createUpdateContainerResponse, writeUpdateContainerResponse, readUpdateContainerResponse);
+export const UpdateContainerResponse = /* @__PURE__ */ messageType('containerd.services.containers.v1.UpdateContainerResponse', createUpdateContainerResponse, writeUpdateContainerResponse, readUpdateContainerResponse);
 
 export function createDeleteContainerRequest(init) {
   return { id: '', ...init };
@@ -351,7 +351,7 @@ export function readDeleteContainerRequest(r, end) {
   }
   return m;
 }
-export const DeleteContainerRequest = messageType('containerd.services.containers.v1.DeleteContainerRequest', createDeleteContainerRequest, writeDeleteContainerRequest, readDeleteContainerRequest);
+export const DeleteContainerRequest = /* @__PURE__ */ messageType('containerd.services.containers.v1.DeleteContainerRequest', createDeleteContainerRequest, writeDeleteContainerRequest, readDeleteContainerRequest);
 
 export function createListContainerMessage(init) {
   return { container: undefined, ...init };
@@ -375,7 +375,7 @@ export function readListContainerMessage(r, end) {
   }
   return m;
 }
-export const ListContainerMessage = messageType('containerd.services.containers.v1.ListContainerMessage', createListContainerMessage, writeListContainerMessage, readListContainerMessage);
+export const ListContainerMessage = /* @__PURE__ */ messageType('containerd.services.containers.v1.ListContainerMessage', createListContainerMessage, writeListContainerMessage, readListContainerMessage);
 
 export const ContainersService = {
   name: 'containerd.services.containers.v1.Containers',

@@ -3,7 +3,7 @@
 import { emptyBytes, emptyList, emptyMap, messageType, readBytes, readEnd, readInt64, withElement, withEntry, writeInt64 } from '#proto/codec/runtime';
 import { Empty, createEmpty, readEmpty, writeEmpty, FieldMask, createFieldMask, readFieldMask, writeFieldMask, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from '../google.js';
 
-export const WriteAction = globalThis.Object.freeze({
+export const WriteAction = /* @__PURE__ */ globalThis.Object.freeze({
   STAT: 0,
   WRITE: 1,
   COMMIT: 2,
@@ -64,7 +64,7 @@ export function readInfo(r, end) {
   }
   return m;
 }
-export const Info = messageType('containerd.services.content.v1.Info', createInfo, writeInfo, readInfo);
+export const Info = /* @__PURE__ */ messageType('containerd.services.content.v1.Info', createInfo, writeInfo, readInfo);
 
 export function createInfoRequest(init) {
   return { digest: '', ...init };
@@ -88,7 +88,7 @@ export function readInfoRequest(r, end) {
   }
   return m;
 }
-export const InfoRequest = messageType('containerd.services.content.v1.InfoRequest', createInfoRequest, writeInfoRequest, readInfoRequest);
+export const InfoRequest = /* @__PURE__ */ messageType('containerd.services.content.v1.InfoRequest', createInfoRequest, writeInfoRequest, readInfoRequest);
 
 export function createInfoResponse(init) {
   return { info: undefined, ...init };
@@ -112,7 +112,7 @@ export function readInfoResponse(r, end) {
   }
   return m;
 }
-export const InfoResponse = messageType('containerd.services.content.v1.InfoResponse', createInfoResponse, writeInfoResponse, readInfoResponse);
+export const InfoResponse = /* @__PURE__ */ messageType('containerd.services.content.v1.InfoResponse', createInfoResponse, writeInfoResponse, readInfoResponse);
 
 export function createUpdateRequest(init) {
   return { info: undefined, updateMask: undefined, ...init };
@@ -141,7 +141,7 @@ export function readUpdateRequest(r, end) {
   }
   return m;
 }
-export const UpdateRequest = messageType('containerd.services.content.v1.UpdateRequest', createUpdateRequest, writeUpdateRequest, readUpdateRequest);
+export const UpdateRequest = /* @__PURE__ */ messageType('containerd.services.content.v1.UpdateRequest', createUpdateRequest, writeUpdateRequest, readUpdateRequest);
 
 export function createUpdateResponse(init) {
   return { info: undefined, ...init };
@@ -165,7 +165,7 @@ export function readUpdateResponse(r, end) {
   }
   return m;
 }
-export const UpdateResponse = messageType('containerd.services.content.v1.UpdateResponse', createUpdateResponse, writeUpdateResponse, readUpdateResponse);
+export const UpdateResponse = /* @__PURE__ */ messageType('containerd.services.content.v1.UpdateResponse', createUpdateResponse, writeUpdateResponse, readUpdateResponse);
 
 export function createListContentRequest(init) {
   return { filters: emptyList, ...init };
@@ -189,7 +189,7 @@ export function readListContentRequest(r, end) {
   }
   return m;
 }
-export const ListContentRequest = messageType('containerd.services.content.v1.ListContentRequest', createListContentRequest, writeListContentRequest, readListContentRequest);
+export const ListContentRequest = /* @__PURE__ */ messageType('containerd.services.content.v1.ListContentRequest', createListContentRequest, writeListContentRequest, readListContentRequest);
 
 export function createListContentResponse(init) {
   return { info: emptyList, ...init };
@@ -213,7 +213,7 @@ export function readListContentResponse(r, end) {
   }
   return m;
 }
-export const ListContentResponse = messageType('containerd.services.content.v1.ListContentResponse', createListContentResponse, writeListContentResponse, readListContentResponse);
+export const ListContentResponse = /* @__PURE__ */ messageType('containerd.services.content.v1.ListContentResponse', createListContentResponse, writeListContentResponse, readListContentResponse);
 
 export function createDeleteContentRequest(init) {
   return { digest: '', ...init };
@@ -237,7 +237,7 @@ export function readDeleteContentRequest(r, end) {
   }
   return m;
 }
-export const DeleteContentRequest = messageType('containerd.services.content.v1.DeleteContentRequest', createDeleteContentRequest, writeDeleteContentRequest, readDeleteContentRequest);
+export const DeleteContentRequest = /* @__PURE__ */ messageType('containerd.services.content.v1.DeleteContentRequest', createDeleteContentRequest, writeDeleteContentRequest, readDeleteContentRequest);
 
 export function createReadContentRequest(init) {
   return { digest: '', offset: 0, size: 0, ...init };
@@ -271,7 +271,7 @@ export function readReadContentRequest(r, end) {
   }
   return m;
 }
-export const ReadContentRequest = messageType('containerd.services.content.v1.ReadContentRequest', createReadContentRequest, writeReadContentRequest, readReadContentRequest);
+export const ReadContentRequest = /* @__PURE__ */ messageType('containerd.services.content.v1.ReadContentRequest', createReadContentRequest, writeReadContentRequest, readReadContentRequest);
 
 export function createReadContentResponse(init) {
   return { offset: 0, data: emptyBytes, ...init };
@@ -300,7 +300,7 @@ export function readReadContentResponse(r, end) {
   }
   return m;
 }
-export const ReadContentResponse = messageType('containerd.services.content.v1.ReadContentResponse', createReadContentResponse, writeReadContentResponse, readReadContentResponse);
+export const ReadContentResponse = /* @__PURE__ */ messageType('containerd.services.content.v1.ReadContentResponse', createReadContentResponse, writeReadContentResponse, readReadContentResponse);
 
 export function createStatus(init) {
   return { startedAt: undefined, updatedAt: undefined, ref: '', offset: 0, total: 0, expected: '', ...init };
@@ -349,7 +349,7 @@ export function readStatus(r, end) {
   }
   return m;
 }
-export const Status = messageType('containerd.services.content.v1.Status', createStatus, writeStatus, readStatus);
+export const Status = /* @__PURE__ */ messageType('containerd.services.content.v1.Status', createStatus, writeStatus, readStatus);
 
 export function createStatusRequest(init) {
   return { ref: '', ...init };
@@ -373,7 +373,7 @@ export function readStatusRequest(r, end) {
   }
   return m;
 }
-export const StatusRequest = messageType('containerd.services.content.v1.StatusRequest', createStatusRequest, writeStatusRequest, readStatusRequest);
+export const StatusRequest = /* @__PURE__ */ messageType('containerd.services.content.v1.StatusRequest', createStatusRequest, writeStatusRequest, readStatusRequest);
 
 export function createStatusResponse(init) {
   return { status: undefined, ...init };
@@ -397,7 +397,7 @@ export function readStatusResponse(r, end) {
   }
   return m;
 }
-export const StatusResponse = messageType('containerd.services.content.v1.StatusResponse', createStatusResponse, writeStatusResponse, readStatusResponse);
+export const StatusResponse = /* @__PURE__ */ messageType('containerd.services.content.v1.StatusResponse', createStatusResponse, writeStatusResponse, readStatusResponse);
 
 export function createListStatusesRequest(init) {
   return { filters: emptyList, ...init };
@@ -421,7 +421,7 @@ export function readListStatusesRequest(r, end) {
   }
   return m;
 }
-export const ListStatusesRequest = messageType('containerd.services.content.v1.ListStatusesRequest', createListStatusesRequest, writeListStatusesRequest, readListStatusesRequest);
+export const ListStatusesRequest = /* @__PURE__ */ messageType('containerd.services.content.v1.ListStatusesRequest', createListStatusesRequest, writeListStatusesRequest, readListStatusesRequest);
 
 export function createListStatusesResponse(init) {
   return { statuses: emptyList, ...init };
@@ -445,7 +445,7 @@ export function readListStatusesResponse(r, end) {
   }
   return m;
 }
-export const ListStatusesResponse = messageType('containerd.services.content.v1.ListStatusesResponse', createListStatusesResponse, writeListStatusesResponse, readListStatusesResponse);
+export const ListStatusesResponse = /* @__PURE__ */ messageType('containerd.services.content.v1.ListStatusesResponse', createListStatusesResponse, writeListStatusesResponse, readListStatusesResponse);
 
 export function createWriteContentRequest(init) {
   return { action: 0, ref: '', total: 0, expected: '', offset: 0, data: emptyBytes, labels: emptyMap, ...init };
@@ -512,7 +512,7 @@ export function readWriteContentRequest(r, end) {
   }
   return m;
 }
-export const WriteContentRequest = messageType('containerd.services.content.v1.WriteContentRequest', createWriteContentRequest, writeWriteContentRequest, readWriteContentRequest);
+export const WriteContentRequest = /* @__PURE__ */ messageType('containerd.services.content.v1.WriteContentRequest', createWriteContentRequest, writeWriteContentRequest, readWriteContentRequest);
 
 export function createWriteContentResponse(init) {
   return { action: 0, startedAt: undefined, updatedAt: undefined, offset: 0, total: 0, digest: '', ...init };
@@ -561,7 +561,7 @@ export function readWriteContentResponse(r, end) {
   }
   return m;
 }
-export const WriteContentResponse = messageType('containerd.services.content.v1.WriteContentResponse', createWriteContentResponse, writeWriteContentResponse, readWriteContentResponse);
+export const WriteContentResponse = /* @__PURE__ */ messageType('containerd.services.content.v1.WriteContentResponse', createWriteContentResponse, writeWriteContentResponse, readWriteContentResponse);
 
 export function createAbortRequest(init) {
   return { ref: '', ...init };
@@ -585,7 +585,7 @@ export function readAbortRequest(r, end) {
   }
   return m;
 }
-export const AbortRequest = messageType('containerd.services.content.v1.AbortRequest', createAbortRequest, writeAbortRequest, readAbortRequest);
+export const AbortRequest = /* @__PURE__ */ messageType('containerd.services.content.v1.AbortRequest', createAbortRequest, writeAbortRequest, readAbortRequest);
 
 export const ContentService = {
   name: 'containerd.services.content.v1.Content',

@@ -54,7 +54,7 @@ export function readApplyRequest(r, end) {
   }
   return m;
 }
-export const ApplyRequest = messageType('containerd.services.diff.v1.ApplyRequest', createApplyRequest, writeApplyRequest, readApplyRequest);
+export const ApplyRequest = /* @__PURE__ */ messageType('containerd.services.diff.v1.ApplyRequest', createApplyRequest, writeApplyRequest, readApplyRequest);
 
 export function createApplyResponse(init) {
   return { applied: undefined, ...init };
@@ -78,7 +78,7 @@ export function readApplyResponse(r, end) {
   }
   return m;
 }
-export const ApplyResponse = messageType('containerd.services.diff.v1.ApplyResponse', createApplyResponse, writeApplyResponse, readApplyResponse);
+export const ApplyResponse = /* @__PURE__ */ messageType('containerd.services.diff.v1.ApplyResponse', createApplyResponse, writeApplyResponse, readApplyResponse);
 
 export function createDiffRequest(init) {
   return { left: emptyList, right: emptyList, mediaType: '', ref: '', labels: emptyMap, sourceDateEpoch: undefined, ...init };
@@ -140,7 +140,7 @@ export function readDiffRequest(r, end) {
   }
   return m;
 }
-export const DiffRequest = messageType('containerd.services.diff.v1.DiffRequest', createDiffRequest, writeDiffRequest, readDiffRequest);
+export const DiffRequest = /* @__PURE__ */ messageType('containerd.services.diff.v1.DiffRequest', createDiffRequest, writeDiffRequest, readDiffRequest);
 
 export function createDiffResponse(init) {
   return { diff: undefined, ...init };
@@ -164,7 +164,7 @@ export function readDiffResponse(r, end) {
   }
   return m;
 }
-export const DiffResponse = messageType('containerd.services.diff.v1.DiffResponse', createDiffResponse, writeDiffResponse, readDiffResponse);
+export const DiffResponse = /* @__PURE__ */ messageType('containerd.services.diff.v1.DiffResponse', createDiffResponse, writeDiffResponse, readDiffResponse);
 
 export const DiffService = {
   name: 'containerd.services.diff.v1.Diff',

@@ -31,7 +31,7 @@ export function readPublishRequest(r, end) {
   }
   return m;
 }
-export const PublishRequest = messageType('containerd.services.events.v1.PublishRequest', createPublishRequest, writePublishRequest, readPublishRequest);
+export const PublishRequest = /* @__PURE__ */ messageType('containerd.services.events.v1.PublishRequest', createPublishRequest, writePublishRequest, readPublishRequest);
 
 export function createForwardRequest(init) {
   return { envelope: undefined, ...init };
@@ -55,7 +55,7 @@ export function readForwardRequest(r, end) {
   }
   return m;
 }
-export const ForwardRequest = messageType('containerd.services.events.v1.ForwardRequest', createForwardRequest, writeForwardRequest, readForwardRequest);
+export const ForwardRequest = /* @__PURE__ */ messageType('containerd.services.events.v1.ForwardRequest', createForwardRequest, writeForwardRequest, readForwardRequest);
 
 export function createSubscribeRequest(init) {
   return { filters: emptyList, ...init };
@@ -79,7 +79,7 @@ export function readSubscribeRequest(r, end) {
   }
   return m;
 }
-export const SubscribeRequest = messageType('containerd.services.events.v1.SubscribeRequest', createSubscribeRequest, writeSubscribeRequest, readSubscribeRequest);
+export const SubscribeRequest = /* @__PURE__ */ messageType('containerd.services.events.v1.SubscribeRequest', createSubscribeRequest, writeSubscribeRequest, readSubscribeRequest);
 
 export const EventsService = {
   name: 'containerd.services.events.v1.Events',

@@ -59,7 +59,7 @@ export function readImage(r, end) {
   }
   return m;
 }
-export const Image = messageType('containerd.services.images.v1.Image', createImage, writeImage, readImage);
+export const Image = /* @__PURE__ */ messageType('containerd.services.images.v1.Image', createImage, writeImage, readImage);
 
 export function createGetImageRequest(init) {
   return { name: '', ...init };
@@ -83,7 +83,7 @@ export function readGetImageRequest(r, end) {
   }
   return m;
 }
-export const GetImageRequest = messageType('containerd.services.images.v1.GetImageRequest', createGetImageRequest, writeGetImageRequest, readGetImageRequest);
+export const GetImageRequest = /* @__PURE__ */ messageType('containerd.services.images.v1.GetImageRequest', createGetImageRequest, writeGetImageRequest, readGetImageRequest);
 
 export function createGetImageResponse(init) {
   return { image: undefined, ...init };
@@ -107,7 +107,7 @@ export function readGetImageResponse(r, end) {
   }
   return m;
 }
-export const GetImageResponse = messageType('containerd.services.images.v1.GetImageResponse', createGetImageResponse, writeGetImageResponse, readGetImageResponse);
+export const GetImageResponse = /* @__PURE__ */ messageType('containerd.services.images.v1.GetImageResponse', createGetImageResponse, writeGetImageResponse, readGetImageResponse);
 
 export function createCreateImageRequest(init) {
   return { image: undefined, sourceDateEpoch: undefined, ...init };
@@ -136,7 +136,7 @@ export function readCreateImageRequest(r, end) {
   }
   return m;
 }
-export const CreateImageRequest = messageType('containerd.services.images.v1.CreateImageRequest', createCreateImageRequest, writeCreateImageRequest, readCreateImageRequest);
+export const CreateImageRequest = /* @__PURE__ */ messageType('containerd.services.images.v1.CreateImageRequest', createCreateImageRequest, writeCreateImageRequest, readCreateImageRequest);
 
 export function createCreateImageResponse(init) {
   return { image: undefined, ...init };
@@ -160,7 +160,7 @@ export function readCreateImageResponse(r, end) {
   }
   return m;
 }
-export const CreateImageResponse = messageType('containerd.services.images.v1.CreateImageResponse', createCreateImageResponse, writeCreateImageResponse, readCreateImageResponse);
+export const CreateImageResponse = /* @__PURE__ */ messageType('containerd.services.images.v1.CreateImageResponse', createCreateImageResponse, writeCreateImageResponse, readCreateImageResponse);
 
 export function createUpdateImageRequest(init) {
   return { image: undefined, updateMask: undefined, sourceDateEpoch: undefined, ...init };
@@ -194,7 +194,7 @@ export function readUpdateImageRequest(r, end) {
   }
   return m;
 }
-export const UpdateImageRequest = messageType('containerd.services.images.v1.UpdateImageRequest', createUpdateImageRequest, writeUpdateImageRequest, readUpdateImageRequest);
+export const UpdateImageRequest = /* @__PURE__ */ messageType('containerd.services.images.v1.UpdateImageRequest', createUpdateImageRequest, writeUpdateImageRequest, readUpdateImageRequest);
 
 export function createUpdateImageResponse(init) {
   return { image: undefined, ...init };
@@ -218,7 +218,7 @@ export function readUpdateImageResponse(r, end) {
   }
   return m;
 }
-export const UpdateImageResponse = messageType('containerd.services.images.v1.UpdateImageResponse', createUpdateImageResponse, writeUpdateImageResponse, readUpdateImageResponse);
+export const UpdateImageResponse = /* @__PURE__ */ messageType('containerd.services.images.v1.UpdateImageResponse', createUpdateImageResponse, writeUpdateImageResponse, readUpdateImageResponse);
 
 export function createListImagesRequest(init) {
   return { filters: emptyList, ...init };
@@ -242,7 +242,7 @@ export function readListImagesRequest(r, end) {
   }
   return m;
 }
-export const ListImagesRequest = messageType('containerd.services.images.v1.ListImagesRequest', createListImagesRequest, writeListImagesRequest, readListImagesRequest);
+export const ListImagesRequest = /* @__PURE__ */ messageType('containerd.services.images.v1.ListImagesRequest', createListImagesRequest, writeListImagesRequest, readListImagesRequest);
 
 export function createListImagesResponse(init) {
   return { images: emptyList, ...init };
@@ -266,7 +266,7 @@ export function readListImagesResponse(r, end) {
   }
   return m;
 }
-export const ListImagesResponse = messageType('containerd.services.images.v1.ListImagesResponse', createListImagesResponse, writeListImagesResponse, readListImagesResponse);
+export const ListImagesResponse = /* @__PURE__ */ messageType('containerd.services.images.v1.ListImagesResponse', createListImagesResponse, writeListImagesResponse, readListImagesResponse);
 
 export function createDeleteImageRequest(init) {
   return { name: '', sync: false, target: undefined, ...init };
@@ -300,7 +300,7 @@ export function readDeleteImageRequest(r, end) {
   }
   return m;
 }
-export const DeleteImageRequest = messageType('containerd.services.images.v1.DeleteImageRequest', createDeleteImageRequest, writeDeleteImageRequest, readDeleteImageRequest);
+export const DeleteImageRequest = /* @__PURE__ */ messageType('containerd.services.images.v1.DeleteImageRequest', createDeleteImageRequest, writeDeleteImageRequest, readDeleteImageRequest);
 
 export function createImageCreate(init) {
   return { name: '', labels: emptyMap, ...init };
@@ -342,7 +342,7 @@ export function readImageCreate(r, end) {
   }
   return m;
 }
-export const ImageCreate = messageType('containerd.services.images.v1.ImageCreate', createImageCreate, writeImageCreate, readImageCreate);
+export const ImageCreate = /* @__PURE__ */ messageType('containerd.services.images.v1.ImageCreate', createImageCreate, writeImageCreate, readImageCreate);
 
 export function createImageUpdate(init) {
   return { name: '', labels: emptyMap, ...init };
@@ -384,7 +384,7 @@ export function readImageUpdate(r, end) {
   }
   return m;
 }
-export const ImageUpdate = messageType('containerd.services.images.v1.ImageUpdate', createImageUpdate, writeImageUpdate, readImageUpdate);
+export const ImageUpdate = /* @__PURE__ */ messageType('containerd.services.images.v1.ImageUpdate', createImageUpdate, writeImageUpdate, readImageUpdate);
 
 export function createImageDelete(init) {
   return { name: '', ...init };
@@ -408,7 +408,7 @@ export function readImageDelete(r, end) {
   }
   return m;
 }
-export const ImageDelete = messageType('containerd.services.images.v1.ImageDelete', createImageDelete, writeImageDelete, readImageDelete);
+export const ImageDelete = /* @__PURE__ */ messageType('containerd.services.images.v1.ImageDelete', createImageDelete, writeImageDelete, readImageDelete);
 
 export const ImagesService = {
   name: 'containerd.services.images.v1.Images',

@@ -70,7 +70,7 @@ export function readPlugin(r, end) {
   }
   return m;
 }
-export const Plugin = messageType('containerd.services.introspection.v1.Plugin', createPlugin, writePlugin, readPlugin);
+export const Plugin = /* @__PURE__ */ messageType('containerd.services.introspection.v1.Plugin', createPlugin, writePlugin, readPlugin);
 
 export function createPluginsRequest(init) {
   return { filters: emptyList, ...init };
@@ -94,7 +94,7 @@ export function readPluginsRequest(r, end) {
   }
   return m;
 }
-export const PluginsRequest = messageType('containerd.services.introspection.v1.PluginsRequest', createPluginsRequest, writePluginsRequest, readPluginsRequest);
+export const PluginsRequest = /* @__PURE__ */ messageType('containerd.services.introspection.v1.PluginsRequest', createPluginsRequest, writePluginsRequest, readPluginsRequest);
 
 export function createPluginsResponse(init) {
   return { plugins: emptyList, ...init };
@@ -118,7 +118,7 @@ export function readPluginsResponse(r, end) {
   }
   return m;
 }
-export const PluginsResponse = messageType('containerd.services.introspection.v1.PluginsResponse', createPluginsResponse, writePluginsResponse, readPluginsResponse);
+export const PluginsResponse = /* @__PURE__ */ messageType('containerd.services.introspection.v1.PluginsResponse', createPluginsResponse, writePluginsResponse, readPluginsResponse);
 
 export function createServerResponse(init) {
   return { uuid: '', pid: 0, pidns: 0, deprecations: emptyList, ...init };
@@ -157,7 +157,7 @@ export function readServerResponse(r, end) {
   }
   return m;
 }
-export const ServerResponse = messageType('containerd.services.introspection.v1.ServerResponse', createServerResponse, writeServerResponse, readServerResponse);
+export const ServerResponse = /* @__PURE__ */ messageType('containerd.services.introspection.v1.ServerResponse', createServerResponse, writeServerResponse, readServerResponse);
 
 export function createDeprecationWarning(init) {
   return { id: '', message: '', lastOccurrence: undefined, ...init };
@@ -191,7 +191,7 @@ export function readDeprecationWarning(r, end) {
   }
   return m;
 }
-export const DeprecationWarning = messageType('containerd.services.introspection.v1.DeprecationWarning', createDeprecationWarning, writeDeprecationWarning, readDeprecationWarning);
+export const DeprecationWarning = /* @__PURE__ */ messageType('containerd.services.introspection.v1.DeprecationWarning', createDeprecationWarning, writeDeprecationWarning, readDeprecationWarning);
 
 export function createPluginInfoRequest(init) {
   return { type: '', id: '', options: undefined, ...init };
@@ -225,7 +225,7 @@ export function readPluginInfoRequest(r, end) {
   }
   return m;
 }
-export const PluginInfoRequest = messageType('containerd.services.introspection.v1.PluginInfoRequest', createPluginInfoRequest, writePluginInfoRequest, readPluginInfoRequest);
+export const PluginInfoRequest = /* @__PURE__ */ messageType('containerd.services.introspection.v1.PluginInfoRequest', createPluginInfoRequest, writePluginInfoRequest, readPluginInfoRequest);
 
 export function createPluginInfoResponse(init) {
   return { plugin: undefined, extra: undefined, ...init };
@@ -254,7 +254,7 @@ export function readPluginInfoResponse(r, end) {
   }
   return m;
 }
-export const PluginInfoResponse = messageType('containerd.services.introspection.v1.PluginInfoResponse', createPluginInfoResponse, writePluginInfoResponse, readPluginInfoResponse);
+export const PluginInfoResponse = /* @__PURE__ */ messageType('containerd.services.introspection.v1.PluginInfoResponse', createPluginInfoResponse, writePluginInfoResponse, readPluginInfoResponse);
 
 export const IntrospectionService = {
   name: 'containerd.services.introspection.v1.Introspection',

@@ -48,7 +48,7 @@ export function readLease(r, end) {
   }
   return m;
 }
-export const Lease = messageType('containerd.services.leases.v1.Lease', createLease, writeLease, readLease);
+export const Lease = /* @__PURE__ */ messageType('containerd.services.leases.v1.Lease', createLease, writeLease, readLease);
 
 export function createCreateRequest(init) {
   return { id: '', labels: emptyMap, ...init };
@@ -90,7 +90,7 @@ export function readCreateRequest(r, end) {
   }
   return m;
 }
-export const CreateRequest = messageType('containerd.services.leases.v1.CreateRequest', createCreateRequest, writeCreateRequest, readCreateRequest);
+export const CreateRequest = /* @__PURE__ */ messageType('containerd.services.leases.v1.CreateRequest', createCreateRequest, writeCreateRequest, readCreateRequest);
 
 export function createCreateResponse(init) {
   return { lease: undefined, ...init };
@@ -114,7 +114,7 @@ export function readCreateResponse(r, end) {
   }
   return m;
 }
-export const CreateResponse = messageType('containerd.services.leases.v1.CreateResponse', createCreateResponse, writeCreateResponse, readCreateResponse);
+export const CreateResponse = /* @__PURE__ */ messageType('containerd.services.leases.v1.CreateResponse', createCreateResponse, writeCreateResponse, readCreateResponse);
 
 export function createDeleteRequest(init) {
   return { id: '', sync: false, ...init };
@@ -143,7 +143,7 @@ export function readDeleteRequest(r, end) {
   }
   return m;
 }
-export const DeleteRequest = messageType('containerd.services.leases.v1.DeleteRequest', createDeleteRequest, writeDeleteRequest, readDeleteRequest);
+export const DeleteRequest = /* @__PURE__ */ messageType('containerd.services.leases.v1.DeleteRequest', createDeleteRequest, writeDeleteRequest, readDeleteRequest);
 
 export function createListRequest(init) {
   return { filters: emptyList, ...init };
@@ -167,7 +167,7 @@ export function readListRequest(r, end) {
   }
   return m;
 }
-export const ListRequest = messageType('containerd.services.leases.v1.ListRequest', createListRequest, writeListRequest, readListRequest);
+export const ListRequest = /* @__PURE__ */ messageType('containerd.services.leases.v1.ListRequest', createListRequest, writeListRequest, readListRequest);
 
 export function createListResponse(init) {
   return { leases: emptyList, ...init };
@@ -191,7 +191,7 @@ export function readListResponse(r, end) {
   }
   return m;
 }
-export const ListResponse = messageType('containerd.services.leases.v1.ListResponse', createListResponse, writeListResponse, readListResponse);
+export const ListResponse = /* @__PURE__ */ messageType('containerd.services.leases.v1.ListResponse', createListResponse, writeListResponse, readListResponse);
 
 export function createResource(init) {
   return { id: '', type: '', ...init };
@@ -220,7 +220,7 @@ export function readResource(r, end) {
   }
   return m;
 }
-export const Resource = messageType('containerd.services.leases.v1.Resource', createResource, writeResource, readResource);
+export const Resource = /* @__PURE__ */ messageType('containerd.services.leases.v1.Resource', createResource, writeResource, readResource);
 
 export function createAddResourceRequest(init) {
   return { id: '', resource: undefined, ...init };
@@ -249,7 +249,7 @@ export function readAddResourceRequest(r, end) {
   }
   return m;
 }
-export const AddResourceRequest = messageType('containerd.services.leases.v1.AddResourceRequest', createAddResourceRequest, writeAddResourceRequest, readAddResourceRequest);
+export const AddResourceRequest = /* @__PURE__ */ messageType('containerd.services.leases.v1.AddResourceRequest', createAddResourceRequest, writeAddResourceRequest, readAddResourceRequest);
 
 export function createDeleteResourceRequest(init) {
   return { id: '', resource: undefined, ...init };
@@ -278,7 +278,7 @@ export function readDeleteResourceRequest(r, end) {
   }
   return m;
 }
-export const DeleteResourceRequest = messageType('containerd.services.leases.v1.DeleteResourceRequest', createDeleteResourceRequest, writeDeleteResourceRequest, readDeleteResourceRequest);
+export const DeleteResourceRequest = /* @__PURE__ */ messageType('containerd.services.leases.v1.DeleteResourceRequest', createDeleteResourceRequest, writeDeleteResourceRequest, readDeleteResourceRequest);
 
 export function createListResourcesRequest(init) {
   return { id: '', ...init };
@@ -302,7 +302,7 @@ export function readListResourcesRequest(r, end) {
   }
   return m;
 }
-export const ListResourcesRequest = messageType('containerd.services.leases.v1.ListResourcesRequest', createListResourcesRequest, writeListResourcesRequest, readListResourcesRequest);
+export const ListResourcesRequest = /* @__PURE__ */ messageType('containerd.services.leases.v1.ListResourcesRequest', createListResourcesRequest, writeListResourcesRequest, readListResourcesRequest);
 
 export function createListResourcesResponse(init) {
   return { resources: emptyList, ...init };
@@ -326,7 +326,7 @@ export function readListResourcesResponse(r, end) {
   }
   return m;
 }
-export const ListResourcesResponse = messageType('containerd.services.leases.v1.ListResourcesResponse', createListResourcesResponse, writeListResourcesResponse, readListResourcesResponse);
+export const ListResourcesResponse = /* @__PURE__ */ messageType('containerd.services.leases.v1.ListResourcesResponse', createListResourcesResponse, writeListResourcesResponse, readListResourcesResponse);
 
 export const LeasesService = {
   name: 'containerd.services.leases.v1.Leases',

@@ -36,7 +36,7 @@ export function readContainerCreate(r, end) {
   }
   return m;
 }
-export const ContainerCreate = messageType('containerd.events.ContainerCreate', createContainerCreate, writeContainerCreate, readContainerCreate);
+export const ContainerCreate = /* @__PURE__ */ messageType('containerd.events.ContainerCreate', createContainerCreate, writeContainerCreate, readContainerCreate);
 
 export function createContainerCreateRuntime(init) {
   return { name: '', options: undefined, ...init };
@@ -65,7 +65,7 @@ export function readContainerCreateRuntime(r, end) {
   }
   return m;
 }
-export const ContainerCreateRuntime = messageType('containerd.events.ContainerCreate.Runtime', createContainerCreateRuntime, writeContainerCreateRuntime, readContainerCreateRuntime);
+export const ContainerCreateRuntime = /* @__PURE__ */ messageType('containerd.events.ContainerCreate.Runtime', createContainerCreateRuntime, writeContainerCreateRuntime, readContainerCreateRuntime);
 
 export function createContainerUpdate(init) {
   return { id: '', image: '', labels: emptyMap, snapshotKey: '', ...init };
@@ -117,7 +117,7 @@ export function readContainerUpdate(r, end) {
   }
   return m;
 }
-export const ContainerUpdate = messageType('containerd.events.ContainerUpdate', createContainerUpdate, writeContainerUpdate, readContainerUpdate);
+export const ContainerUpdate = /* @__PURE__ */ messageType('containerd.events.ContainerUpdate', createContainerUpdate, writeContainerUpdate, readContainerUpdate);
 
 export function createContainerDelete(init) {
   return { id: '', ...init };
@@ -141,7 +141,7 @@ export function readContainerDelete(r, end) {
   }
   return m;
 }
-export const ContainerDelete = messageType('containerd.events.ContainerDelete', createContainerDelete, writeContainerDelete, readContainerDelete);
+export const ContainerDelete = /* @__PURE__ */ messageType('containerd.events.ContainerDelete', createContainerDelete, writeContainerDelete, readContainerDelete);
 
 export function createContentCreate(init) {
   return { digest: '', size: 0, mediaType: '', ...init };
@@ -175,7 +175,7 @@ export function readContentCreate(r, end) {
   }
   return m;
 }
-export const ContentCreate = messageType('containerd.events.ContentCreate', createContentCreate, writeContentCreate, readContentCreate);
+export const ContentCreate = /* @__PURE__ */ messageType('containerd.events.ContentCreate', createContentCreate, writeContentCreate, readContentCreate);
 
 export function createContentDelete(init) {
   return { digest: '', ...init };
@@ -199,7 +199,7 @@ export function readContentDelete(r, end) {
   }
   return m;
 }
-export const ContentDelete = messageType('containerd.events.ContentDelete', createContentDelete, writeContentDelete, readContentDelete);
+export const ContentDelete = /* @__PURE__ */ messageType('containerd.events.ContentDelete', createContentDelete, writeContentDelete, readContentDelete);
 
 export function createNamespaceCreate(init) {
   return { name: '', labels: emptyMap, ...init };
@@ -241,7 +241,7 @@ export function readNamespaceCreate(r, end) {
   }
   return m;
 }
-export const NamespaceCreate = messageType('containerd.events.NamespaceCreate', createNamespaceCreate, writeNamespaceCreate, readNamespaceCreate);
+export const NamespaceCreate = /* @__PURE__ */ messageType('containerd.events.NamespaceCreate', createNamespaceCreate, writeNamespaceCreate, readNamespaceCreate);
 
 export function createNamespaceUpdate(init) {
   return { name: '', labels: emptyMap, ...init };
@@ -283,7 +283,7 @@ export function readNamespaceUpdate(r, end) {
   }
   return m;
 }
-export const NamespaceUpdate = messageType('containerd.events.NamespaceUpdate', createNamespaceUpdate, writeNamespaceUpdate, readNamespaceUpdate);
+export const NamespaceUpdate = /* @__PURE__ */ messageType('containerd.events.NamespaceUpdate', createNamespaceUpdate, writeNamespaceUpdate, readNamespaceUpdate);
 
 export function createNamespaceDelete(init) {
   return { name: '', ...init };
@@ -307,7 +307,7 @@ export function readNamespaceDelete(r, end) {
   }
   return m;
 }
-export const NamespaceDelete = messageType('containerd.events.NamespaceDelete', createNamespaceDelete, writeNamespaceDelete, readNamespaceDelete);
+export const NamespaceDelete = /* @__PURE__ */ messageType('containerd.events.NamespaceDelete', createNamespaceDelete, writeNamespaceDelete, readNamespaceDelete);
 
 export function createSandboxCreate(init) {
   return { sandboxId: '', ...init };
@@ -331,7 +331,7 @@ export function readSandboxCreate(r, end) {
   }
   return m;
 }
-export const SandboxCreate = messageType('containerd.events.SandboxCreate', createSandboxCreate, writeSandboxCreate, readSandboxCreate);
+export const SandboxCreate = /* @__PURE__ */ messageType('containerd.events.SandboxCreate', createSandboxCreate, writeSandboxCreate, readSandboxCreate);
 
 export function createSandboxStart(init) {
   return { sandboxId: '', ...init };
@@ -355,7 +355,7 @@ export function readSandboxStart(r, end) {
   }
   return m;
 }
-export const SandboxStart = messageType('containerd.events.SandboxStart', createSandboxStart, writeSandboxStart, readSandboxStart);
+export const SandboxStart = /* @__PURE__ */ messageType('containerd.events.SandboxStart', createSandboxStart, writeSandboxStart, readSandboxStart);
 
 export function createSandboxExit(init) {
   return { sandboxId: '', exitStatus: 0, exitedAt: undefined, ...init };
@@ -389,7 +389,7 @@ export function readSandboxExit(r, end) {
   }
   return m;
 }
-export const SandboxExit = messageType('containerd.events.SandboxExit', createSandboxExit, writeSandboxExit, readSandboxExit);
+export const SandboxExit = /* @__PURE__ */ messageType('containerd.events.SandboxExit', createSandboxExit, writeSandboxExit, readSandboxExit);
 
 export function createSnapshotPrepare(init) {
   return { key: '', parent: '', snapshotter: '', ...init };
@@ -423,7 +423,7 @@ export function readSnapshotPrepare(r, end) {
   }
   return m;
 }
-export const SnapshotPrepare = messageType('containerd.events.SnapshotPrepare', createSnapshotPrepare, writeSnapshotPrepare, readSnapshotPrepare);
+export const SnapshotPrepare = /* @__PURE__ */ messageType('containerd.events.SnapshotPrepare', createSnapshotPrepare, writeSnapshotPrepare, readSnapshotPrepare);
 
 export function createSnapshotCommit(init) {
   return { key: '', name: '', snapshotter: '', ...init };
@@ -457,7 +457,7 @@ export function readSnapshotCommit(r, end) {
   }
   return m;
 }
-export const SnapshotCommit = messageType('containerd.events.SnapshotCommit', createSnapshotCommit, writeSnapshotCommit, readSnapshotCommit);
+export const SnapshotCommit = /* @__PURE__ */ messageType('containerd.events.SnapshotCommit', createSnapshotCommit, writeSnapshotCommit, readSnapshotCommit);
 
 export function createSnapshotRemove(init) {
   return { key: '', snapshotter: '', ...init };
@@ -486,7 +486,7 @@ export function readSnapshotRemove(r, end) {
   }
   return m;
 }
-export const SnapshotRemove = messageType('containerd.events.SnapshotRemove', createSnapshotRemove, writeSnapshotRemove, readSnapshotRemove);
+export const SnapshotRemove = /* @__PURE__ */ messageType('containerd.events.SnapshotRemove', createSnapshotRemove, writeSnapshotRemove, readSnapshotRemove);
 
 export function createTaskCreate(init) {
   return { containerId: '', bundle: '', rootfs: emptyList, io: undefined, checkpoint: '', pid: 0, ...init };
@@ -535,7 +535,7 @@ export function readTaskCreate(r, end) {
   }
   return m;
 }
-export const TaskCreate = messageType('containerd.events.TaskCreate', createTaskCreate, writeTaskCreate, readTaskCreate);
+export const TaskCreate = /* @__PURE__ */ messageType('containerd.events.TaskCreate', createTaskCreate, writeTaskCreate, readTaskCreate);
 
 export function createTaskStart(init) {
   return { containerId: '', pid: 0, ...init };
@@ -564,7 +564,7 @@ export function readTaskStart(r, end) {
   }
   return m;
 }
-export const TaskStart = messageType('containerd.events.TaskStart', createTaskStart, writeTaskStart, readTaskStart);
+export const TaskStart = /* @__PURE__ */ messageType('containerd.events.TaskStart', createTaskStart, writeTaskStart, readTaskStart);
 
 export function createTaskDelete(init) {
   return { containerId: '', pid: 0, exitStatus: 0, exitedAt: undefined, id: '', ...init };
@@ -608,7 +608,7 @@ export function readTaskDelete(r, end) {
   }
   return m;
 }
-export const TaskDelete = messageType('containerd.events.TaskDelete', createTaskDelete, writeTaskDelete, readTaskDelete);
+export const TaskDelete = /* @__PURE__ */ messageType('containerd.events.TaskDelete', createTaskDelete, writeTaskDelete, readTaskDelete);
 
 export function createTaskIO(init) {
   return { stdin: '', stdout: '', stderr: '', terminal: false, ...init };
@@ -647,7 +647,7 @@ export function readTaskIO(r, end) {
   }
   return m;
 }
-export const TaskIO = messageType('containerd.events.TaskIO', createTaskIO, writeTaskIO, readTaskIO);
+export const TaskIO = /* @__PURE__ */ messageType('containerd.events.TaskIO', createTaskIO, writeTaskIO, readTaskIO);
 
 export function createTaskExit(init) {
   return { containerId: '', id: '', pid: 0, exitStatus: 0, exitedAt: undefined, ...init };
@@ -691,7 +691,7 @@ export function readTaskExit(r, end) {
   }
   return m;
 }
-export const TaskExit = messageType('containerd.events.TaskExit', createTaskExit, writeTaskExit, readTaskExit);
+export const TaskExit = /* @__PURE__ */ messageType('containerd.events.TaskExit', createTaskExit, writeTaskExit, readTaskExit);
 
 export function createTaskOOM(init) {
   return { containerId: '', ...init };
@@ -715,7 +715,7 @@ export function readTaskOOM(r, end) {
   }
   return m;
 }
-export const TaskOOM = messageType('containerd.events.TaskOOM', createTaskOOM, writeTaskOOM, readTaskOOM);
+export const TaskOOM = /* @__PURE__ */ messageType('containerd.events.TaskOOM', createTaskOOM, writeTaskOOM, readTaskOOM);
 
 export function createTaskExecAdded(init) {
   return { containerId: '', execId: '', ...init };
@@ -744,7 +744,7 @@ export function readTaskExecAdded(r, end) {
   }
   return m;
 }
-export const TaskExecAdded = messageType('containerd.events.TaskExecAdded', createTaskExecAdded, writeTaskExecAdded, readTaskExecAdded);
+export const TaskExecAdded = /* @__PURE__ */ messageType('containerd.events.TaskExecAdded', createTaskExecAdded, writeTaskExecAdded, readTaskExecAdded);
 
 export function createTaskExecStarted(init) {
   return { containerId: '', execId: '', pid: 0, ...init };
@@ -778,7 +778,7 @@ export function readTaskExecStarted(r, end) {
   }
   return m;
 }
-export const TaskExecStarted = messageType('containerd.events.TaskExecStarted', createTaskExecStarted, writeTaskExecStarted, readTaskExecStarted);
+export const TaskExecStarted = /* @__PURE__ */ messageType('containerd.events.TaskExecStarted', createTaskExecStarted, writeTaskExecStarted, readTaskExecStarted);
 
 export function createTaskPaused(init) {
   return { containerId: '', ...init };
@@ -802,7 +802,7 @@ export function readTaskPaused(r, end) {
   }
   return m;
 }
-export const TaskPaused = messageType('containerd.events.TaskPaused', createTaskPaused, writeTaskPaused, readTaskPaused);
+export const TaskPaused = /* @__PURE__ */ messageType('containerd.events.TaskPaused', createTaskPaused, writeTaskPaused, readTaskPaused);
 
 export function createTaskResumed(init) {
   return { containerId: '', ...init };
@@ -826,7 +826,7 @@ export function readTaskResumed(r, end) {
   }
   return m;
 }
-export const TaskResumed = messageType('containerd.events.TaskResumed', createTaskResumed, writeTaskResumed, readTaskResumed);
+export const TaskResumed = /* @__PURE__ */ messageType('containerd.events.TaskResumed', createTaskResumed, writeTaskResumed, readTaskResumed);
 
 export function createTaskCheckpointed(init) {
   return { containerId: '', checkpoint: '', ...init };
@@ -855,4 +855,4 @@ export function readTaskCheckpointed(r, end) {
   }
   return m;
 }
-export const TaskCheckpointed = messageType('containerd.events.TaskCheckpointed', createTaskCheckpointed, writeTaskCheckpointed, readTaskCheckpointed);
+export const TaskCheckpointed = /* @__PURE__ */ messageType('containerd.events.TaskCheckpointed', createTaskCheckpointed, writeTaskCheckpointed, readTaskCheckpointed);

@@ -43,7 +43,7 @@ export function readNamespace(r, end) {
   }
   return m;
 }
-export const Namespace = messageType('containerd.services.namespaces.v1.Namespace', createNamespace, writeNamespace, readNamespace);
+export const Namespace = /* @__PURE__ */ messageType('containerd.services.namespaces.v1.Namespace', createNamespace, writeNamespace, readNamespace);
 
 export function createGetNamespaceRequest(init) {
   return { name: '', ...init };
@@ -67,7 +67,7 @@ export function readGetNamespaceRequest(r, end) {
   }
   return m;
 }
-export const GetNamespaceRequest = messageType('containerd.services.namespaces.v1.GetNamespaceRequest', createGetNamespaceRequest, writeGetNamespaceRequest, readGetNamespaceRequest);
+export const GetNamespaceRequest = /* @__PURE__ */ messageType('containerd.services.namespaces.v1.GetNamespaceRequest', createGetNamespaceRequest, writeGetNamespaceRequest, readGetNamespaceRequest);
 
 export function createGetNamespaceResponse(init) {
   return { namespace: undefined, ...init };
@@ -91,7 +91,7 @@ export function readGetNamespaceResponse(r, end) {
   }
   return m;
 }
-export const GetNamespaceResponse = messageType('containerd.services.namespaces.v1.GetNamespaceResponse', createGetNamespaceResponse, writeGetNamespaceResponse, readGetNamespaceResponse);
+export const GetNamespaceResponse = /* @__PURE__ */ messageType('containerd.services.namespaces.v1.GetNamespaceResponse', createGetNamespaceResponse, writeGetNamespaceResponse, readGetNamespaceResponse);
 
 export function createListNamespacesRequest(init) {
   return { filter: '', ...init };
@@ -115,7 +115,7 @@ export function readListNamespacesRequest(r, end) {
   }
   return m;
 }
-export const ListNamespacesRequest = messageType('containerd.services.namespaces.v1.ListNamespacesRequest', createListNamespacesRequest, writeListNamespacesRequest, readListNamespacesRequest);
+export const ListNamespacesRequest = /* @__PURE__ */ messageType('containerd.services.namespaces.v1.ListNamespacesRequest', createListNamespacesRequest, writeListNamespacesRequest, readListNamespacesRequest);
 
 export function createListNamespacesResponse(init) {
   return { namespaces: emptyList, ...init };
@@ -139,7 +139,7 @@ export function readListNamespacesResponse(r, end) {
   }
   return m;
 }
-export const ListNamespacesResponse = messageType('containerd.services.namespaces.v1.ListNamespacesResponse', createListNamespacesResponse, writeListNamespacesResponse, readListNamespacesResponse);
+export const ListNamespacesResponse = /* @__PURE__ */ messageType('containerd.services.namespaces.v1.ListNamespacesResponse', createListNamespacesResponse, writeListNamespacesResponse, readListNamespacesResponse);
 
 export function createCreateNamespaceRequest(init) {
   return { namespace: undefined, ...init };
@@ -163,7 +163,7 @@ export function readCreateNamespaceRequest(r, end) {
   }
   return m;
 }
-export const CreateNamespaceRequest = messageType('containerd.services.namespaces.v1.CreateNamespaceRequest', createCreateNamespaceRequest, writeCreateNamespaceRequest, readCreateNamespaceRequest);
+export const CreateNamespaceRequest = /* @__PURE__ */ messageType('containerd.services.namespaces.v1.CreateNamespaceRequest', createCreateNamespaceRequest, writeCreateNamespaceRequest, readCreateNamespaceRequest);
 
 export function createCreateNamespaceResponse(init) {
   return { namespace: undefined, ...init };
@@ -187,7 +187,7 @@ export function readCreateNamespaceResponse(r, end) {
   }
   return m;
 }
-export const CreateNamespaceResponse = messageType('containerd.services.namespaces.v1.CreateNamespaceResponse', createCreateNamespaceResponse, writeCreateNamespaceResponse, readCreateNamespaceResponse);
+export const CreateNamespaceResponse = /* @__PURE__ */ messageType('containerd.services.namespaces.v1.CreateNamespaceResponse', createCreateNamespaceResponse, writeCreateNamespaceResponse, readCreateNamespaceResponse);
 
 export function createUpdateNamespaceRequest(init) {
   return { namespace: undefined, updateMask: undefined, ...init };
@@ -216,7 +216,7 @@ export function readUpdateNamespaceRequest(r, end) {
   }
   return m;
 }
-export const UpdateNamespaceRequest = messageType('containerd.services.namespaces.v1.UpdateNamespaceRequest', createUpdateNamespaceRequest, writeUpdateNamespaceRequest, readUpdateNamespaceRequest);
+export const UpdateNamespaceRequest = /* @__PURE__ */ messageType('containerd.services.namespaces.v1.UpdateNamespaceRequest', createUpdateNamespaceRequest, writeUpdateNamespaceRequest, readUpdateNamespaceRequest);
 
 export function createUpdateNamespaceResponse(init) {
   return { namespace: undefined, ...init };
@@ -240,7 +240,7 @@ export function readUpdateNamespaceResponse(r, end) {
   }
   return m;
 }
-export const UpdateNamespaceResponse = messageType('containerd.services.namespaces.v1.UpdateNamespaceResponse', createUpdateNamespaceResponse, writeUpdateNamespaceResponse, readUpdateNamespaceResponse);
+export const UpdateNamespaceResponse = /* @__PURE__ */ messageType('containerd.services.namespaces.v1.UpdateNamespaceResponse', createUpdateNamespaceResponse, writeUpdateNamespaceResponse, readUpdateNamespaceResponse);
 
 export function createDeleteNamespaceRequest(init) {
   return { name: '', ...init };
@@ -264,7 +264,7 @@ export function readDeleteNamespaceRequest(r, end) {
   }
   return m;
 }
-export const DeleteNamespaceRequest = messageType('containerd.services.namespaces.v1.DeleteNamespaceRequest', createDeleteNamespaceRequest, writeDeleteNamespaceRequest, readDeleteNamespaceRequest);
+export const DeleteNamespaceRequest = /* @__PURE__ */ messageType('containerd.services.namespaces.v1.DeleteNamespaceRequest', createDeleteNamespaceRequest, writeDeleteNamespaceRequest, readDeleteNamespaceRequest);
 
 export const NamespacesService = {
   name: 'containerd.services.namespaces.v1.Namespaces',

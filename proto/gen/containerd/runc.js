@@ -79,7 +79,7 @@ export function readOptions(r, end) {
   }
   return m;
 }
-export const Options = messageType('containerd.runc.v1.Options', createOptions, writeOptions, readOptions);
+export const Options = /* @__PURE__ */ messageType('containerd.runc.v1.Options', createOptions, writeOptions, readOptions);
 
 export function createCheckpointOptions(init) {
   return { exit: false, openTcp: false, externalUnixSockets: false, terminal: false, fileLocks: false, emptyNamespaces: emptyList, cgroupsMode: '', imagePath: '', workPath: '', parentPath: '', ...init };
@@ -148,7 +148,7 @@ export function readCheckpointOptions(r, end) {
   }
   return m;
 }
-export const CheckpointOptions = messageType('containerd.runc.v1.CheckpointOptions', createCheckpointOptions, writeCheckpointOptions, readCheckpointOptions);
+export const CheckpointOptions = /* @__PURE__ */ messageType('containerd.runc.v1.CheckpointOptions', createCheckpointOptions, writeCheckpointOptions, readCheckpointOptions);
 
 export function createProcessDetails(init) {
   return { execId: '', ...init };
@@ -172,4 +172,4 @@ export function readProcessDetails(r, end) {
   }
   return m;
 }
-export const ProcessDetails = messageType('containerd.runc.v1.ProcessDetails', createProcessDetails, writeProcessDetails, readProcessDetails);
+export const ProcessDetails = /* @__PURE__ */ messageType('containerd.runc.v1.ProcessDetails', createProcessDetails, writeProcessDetails, readProcessDetails);

@@ -30,7 +30,7 @@ export function readWaitRequest(r, end) {
   }
   return m;
 }
-export const WaitRequest = messageType('containerd.task.v2.WaitRequest', createWaitRequest, writeWaitRequest, readWaitRequest);
+export const WaitRequest = /* @__PURE__ */ messageType('containerd.task.v2.WaitRequest', createWaitRequest, writeWaitRequest, readWaitRequest);
 
 export function createWaitResponse(init) {
   return { exitStatus: 0, exitedAt: undefined, ...init };
@@ -59,4 +59,4 @@ export function readWaitResponse(r, end) {
   }
   return m;
 }
-export const WaitResponse = messageType('containerd.task.v2.WaitResponse', createWaitResponse, writeWaitResponse, readWaitResponse);
+export const WaitResponse = /* @__PURE__ */ messageType('containerd.task.v2.WaitResponse', createWaitResponse, writeWaitResponse, readWaitResponse);

@@ -4,7 +4,7 @@ import { emptyList, emptyMap, messageType, readEnd, readInt64, withElement, with
 import { Mount, createMount, readMount, writeMount } from './types.js';
 import { Empty, createEmpty, readEmpty, writeEmpty, FieldMask, createFieldMask, readFieldMask, writeFieldMask, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from '../google.js';
 
-export const Kind = globalThis.Object.freeze({
+export const Kind = /* @__PURE__ */ globalThis.Object.freeze({
   UNKNOWN: 0,
   VIEW: 1,
   ACTIVE: 2,
@@ -61,7 +61,7 @@ export function readPrepareSnapshotRequest(r, end) {
   }
   return m;
 }
-export const PrepareSnapshotRequest = messageType('containerd.services.snapshots.v1.PrepareSnapshotRequest', createPrepareSnapshotRequest, writePrepareSnapshotRequest, readPrepareSnapshotRequest);
+export const PrepareSnapshotRequest = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.PrepareSnapshotRequest', createPrepareSnapshotRequest, writePrepareSnapshotRequest, readPrepareSnapshotRequest);
 
 export function createPrepareSnapshotResponse(init) {
   return { mounts: emptyList, ...init };
@@ -85,7 +85,7 @@ export function readPrepareSnapshotResponse(r, end) {
   }
   return m;
 }
-export const PrepareSnapshotResponse = messageType('containerd.services.snapshots.v1.PrepareSnapshotResponse', createPrepareSnapshotResponse, writePrepareSnapshotResponse, readPrepareSnapshotResponse);
+export const PrepareSnapshotResponse = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.PrepareSnapshotResponse', createPrepareSnapshotResponse, writePrepareSnapshotResponse, readPrepareSnapshotResponse);
 
 export function createViewSnapshotRequest(init) {
   return { snapshotter: '', key: '', parent: '', labels: emptyMap, ...init };
@@ -137,7 +137,7 @@ export function readViewSnapshotRequest(r, end) {
   }
   return m;
 }
-export const ViewSnapshotRequest = messageType('containerd.services.snapshots.v1.ViewSnapshotRequest', createViewSnapshotRequest, writeViewSnapshotRequest, readViewSnapshotRequest);
+export const ViewSnapshotRequest = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.ViewSnapshotRequest', createViewSnapshotRequest, writeViewSnapshotRequest, readViewSnapshotRequest);
 
 export function createViewSnapshotResponse(init) {
   return { mounts: emptyList, ...init };
@@ -161,7 +161,7 @@ export function readViewSnapshotResponse(r, end) {
   }
   return m;
 }
-export const ViewSnapshotResponse = messageType('containerd.services.snapshots.v1.ViewSnapshotResponse', createViewSnapshotResponse, writeViewSnapshotResponse, readViewSnapshotResponse);
+export const ViewSnapshotResponse = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.ViewSnapshotResponse', createViewSnapshotResponse, writeViewSnapshotResponse, readViewSnapshotResponse);
 
 export function createMountsRequest(init) {
   return { snapshotter: '', key: '', ...init };
@@ -190,7 +190,7 @@ export function readMountsRequest(r, end) {
   }
   return m;
 }
-export const MountsRequest = messageType('containerd.services.snapshots.v1.MountsRequest', createMountsRequest, writeMountsRequest, readMountsRequest);
+export const MountsRequest = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.MountsRequest', createMountsRequest, writeMountsRequest, readMountsRequest);
 
 export function createMountsResponse(init) {
   return { mounts: emptyList, ...init };
@@ -214,7 +214,7 @@ export function readMountsResponse(r, end) {
   }
   return m;
 }
-export const MountsResponse = messageType('containerd.services.snapshots.v1.MountsResponse', createMountsResponse, writeMountsResponse, readMountsResponse);
+export const MountsResponse = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.MountsResponse', createMountsResponse, writeMountsResponse, readMountsResponse);
 
 export function createRemoveSnapshotRequest(init) {
   return { snapshotter: '', key: '', ...init };
@@ -243,7 +243,7 @@ export function readRemoveSnapshotRequest(r, end) {
   }
   return m;
 }
-export const RemoveSnapshotRequest = messageType('containerd.services.snapshots.v1.RemoveSnapshotRequest', createRemoveSnapshotRequest, writeRemoveSnapshotRequest, readRemoveSnapshotRequest);
+export const RemoveSnapshotRequest = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.RemoveSnapshotRequest', createRemoveSnapshotRequest, writeRemoveSnapshotRequest, readRemoveSnapshotRequest);
 
 export function createCommitSnapshotRequest(init) {
   return { snapshotter: '', name: '', key: '', labels: emptyMap, parent: '', ...init };
@@ -300,7 +300,7 @@ export function readCommitSnapshotRequest(r, end) {
   }
   return m;
 }
-export const CommitSnapshotRequest = messageType('containerd.services.snapshots.v1.CommitSnapshotRequest', createCommitSnapshotRequest, writeCommitSnapshotRequest, readCommitSnapshotRequest);
+export const CommitSnapshotRequest = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.CommitSnapshotRequest', createCommitSnapshotRequest, writeCommitSnapshotRequest, readCommitSnapshotRequest);
 
 export function createStatSnapshotRequest(init) {
   return { snapshotter: '', key: '', ...init };
@@ -329,7 +329,7 @@ export function readStatSnapshotRequest(r, end) {
   }
   return m;
 }
-export const StatSnapshotRequest = messageType('containerd.services.snapshots.v1.StatSnapshotRequest', createStatSnapshotRequest, writeStatSnapshotRequest, readStatSnapshotRequest);
+export const StatSnapshotRequest = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.StatSnapshotRequest', createStatSnapshotRequest, writeStatSnapshotRequest, readStatSnapshotRequest);
 
 export function createInfo(init) {
   return { name: '', parent: '', kind: 0, createdAt: undefined, updatedAt: undefined, labels: emptyMap, ...init };
@@ -391,7 +391,7 @@ export function readInfo(r, end) {
   }
   return m;
 }
-export const Info = messageType('containerd.services.snapshots.v1.Info', createInfo, writeInfo, readInfo);
+export const Info = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.Info', createInfo, writeInfo, readInfo);
 
 export function createStatSnapshotResponse(init) {
   return { info: undefined, ...init };
@@ -415,7 +415,7 @@ export function readStatSnapshotResponse(r, end) {
   }
   return m;
 }
-export const StatSnapshotResponse = messageType('containerd.services.snapshots.v1.StatSnapshotResponse', createStatSnapshotResponse, writeStatSnapshotResponse, readStatSnapshotResponse);
+export const StatSnapshotResponse = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.StatSnapshotResponse', createStatSnapshotResponse, writeStatSnapshotResponse, readStatSnapshotResponse);
 
 export function createUpdateSnapshotRequest(init) {
   return { snapshotter: '', info: undefined, updateMask: undefined, ...init };
@@ -449,7 +449,7 @@ export function readUpdateSnapshotRequest(r, end) {
   }
   return m;
 }
-export const UpdateSnapshotRequest = messageType('containerd.services.snapshots.v1.UpdateSnapshotRequest', createUpdateSnapshotRequest, writeUpdateSnapshotRequest, readUpdateSnapshotRequest);
+export const UpdateSnapshotRequest = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.UpdateSnapshotRequest', createUpdateSnapshotRequest, writeUpdateSnapshotRequest, readUpdateSnapshotRequest);
 
 export function createUpdateSnapshotResponse(init) {
   return { info: undefined, ...init };
@@ -473,7 +473,7 @@ export function readUpdateSnapshotResponse(r, end) {
   }
   return m;
 }
-export const UpdateSnapshotResponse = messageType('containerd.services.snapshots.v1.UpdateSnapshotResponse', createUpdateSnapshotResponse, writeUpdateSnapshotResponse, readUpdateSnapshotResponse);
+export const UpdateSnapshotResponse = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.UpdateSnapshotResponse', createUpdateSnapshotResponse, writeUpdateSnapshotResponse, readUpdateSnapshotResponse);
 
 export function createListSnapshotsRequest(init) {
   return { snapshotter: '', filters: emptyList, ...init };
@@ -502,7 +502,7 @@ export function readListSnapshotsRequest(r, end) {
   }
   return m;
 }
-export const ListSnapshotsRequest = messageType('containerd.services.snapshots.v1.ListSnapshotsRequest', createListSnapshotsRequest, writeListSnapshotsRequest, readListSnapshotsRequest);
+export const ListSnapshotsRequest = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.ListSnapshotsRequest', createListSnapshotsRequest, writeListSnapshotsRequest, readListSnapshotsRequest);
 
 export function createListSnapshotsResponse(init) {
   return { info: emptyList, ...init };
@@ -526,7 +526,7 @@ export function readListSnapshotsResponse(r, end) {
   }
   return m;
 }
-export const ListSnapshotsResponse = messageType('containerd.services.snapshots.v1.ListSnapshotsResponse', createListSnapshotsResponse, writeListSnapshotsResponse, readListSnapshotsResponse);
+export const ListSnapshotsResponse = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.ListSnapshotsResponse', createListSnapshotsResponse, writeListSnapshotsResponse, readListSnapshotsResponse);
 
 export function createUsageRequest(init) {
   return { snapshotter: '', key: '', ...init };
@@ -555,7 +555,7 @@ export function readUsageRequest(r, end) {
   }
   return m;
 }
-export const UsageRequest = messageType('containerd.services.snapshots.v1.UsageRequest', createUsageRequest, writeUsageRequest, readUsageRequest);
+export const UsageRequest = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.UsageRequest', createUsageRequest, writeUsageRequest, readUsageRequest);
 
 export function createUsageResponse(init) {
   return { size: 0, inodes: 0, ...init };
@@ -584,7 +584,7 @@ export function readUsageResponse(r, end) {
   }
   return m;
 }
-export const UsageResponse = messageType('containerd.services.snapshots.v1.UsageResponse', createUsageResponse, writeUsageResponse, readUsageResponse);
+export const UsageResponse = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.UsageResponse', createUsageResponse, writeUsageResponse, readUsageResponse);
 
 export function createCleanupRequest(init) {
   return { snapshotter: '', ...init };
@@ -608,7 +608,7 @@ export function readCleanupRequest(r, end) {
   }
   return m;
 }
-export const CleanupRequest = messageType('containerd.services.snapshots.v1.CleanupRequest', createCleanupRequest, writeCleanupRequest, readCleanupRequest);
+export const CleanupRequest = /* @__PURE__ */ messageType('containerd.services.snapshots.v1.CleanupRequest', createCleanupRequest, writeCleanupRequest, readCleanupRequest);
 
 export const SnapshotsService = {
   name: 'containerd.services.snapshots.v1.Snapshots',

@@ -3,7 +3,7 @@
 import { messageType, readEnd } from '#proto/codec/runtime';
 import { Any, createAny, readAny, writeAny, Timestamp, createTimestamp, readTimestamp, writeTimestamp } from '../google.js';
 
-export const Status = globalThis.Object.freeze({
+export const Status = /* @__PURE__ */ globalThis.Object.freeze({
   UNKNOWN: 0,
   CREATED: 1,
   RUNNING: 2,
@@ -79,7 +79,7 @@ export function readProcess(r, end) {
   }
   return m;
 }
-export const Process = messageType('containerd.v1.types.Process', createProcess, writeProcess, readProcess);
+export const Process = /* @__PURE__ */ messageType('containerd.v1.types.Process', createProcess, writeProcess, readProcess);
 
 export function createProcessInfo(init) {
   return { pid: 0, info: undefined, ...init };
@@ -108,4 +108,4 @@ export function readProcessInfo(r, end) {
   }
   return m;
 }
-export const ProcessInfo = messageType('containerd.v1.types.ProcessInfo', createProcessInfo, writeProcessInfo, readProcessInfo);
+export const ProcessInfo = /* @__PURE__ */ messageType('containerd.v1.types.ProcessInfo', createProcessInfo, writeProcessInfo, readProcessInfo);

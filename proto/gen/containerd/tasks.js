@@ -77,7 +77,7 @@ export function readCreateTaskRequest(r, end) {
   }
   return m;
 }
-export const CreateTaskRequest = messageType('containerd.services.tasks.v1.CreateTaskRequest', createCreateTaskRequest, writeCreateTaskRequest, readCreateTaskRequest);
+export const CreateTaskRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.CreateTaskRequest', createCreateTaskRequest, writeCreateTaskRequest, readCreateTaskRequest);
 
 export function createCreateTaskResponse(init) {
   return { containerId: '', pid: 0, ...init };
@@ -106,7 +106,7 @@ export function readCreateTaskResponse(r, end) {
   }
   return m;
 }
-export const CreateTaskResponse = messageType('containerd.services.tasks.v1.CreateTaskResponse', createCreateTaskResponse, writeCreateTaskResponse, readCreateTaskResponse);
+export const CreateTaskResponse = /* @__PURE__ */ messageType('containerd.services.tasks.v1.CreateTaskResponse', createCreateTaskResponse, writeCreateTaskResponse, readCreateTaskResponse);
 
 export function createStartRequest(init) {
   return { containerId: '', execId: '', ...init };
@@ -135,7 +135,7 @@ export function readStartRequest(r, end) {
   }
   return m;
 }
-export const StartRequest = messageType('containerd.services.tasks.v1.StartRequest', createStartRequest, writeStartRequest, readStartRequest);
+export const StartRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.StartRequest', createStartRequest, writeStartRequest, readStartRequest);
 
 export function createStartResponse(init) {
   return { pid: 0, ...init };
@@ -159,7 +159,7 @@ export function readStartResponse(r, end) {
   }
   return m;
 }
-export const StartResponse = messageType('containerd.services.tasks.v1.StartResponse', createStartResponse, writeStartResponse, readStartResponse);
+export const StartResponse = /* @__PURE__ */ messageType('containerd.services.tasks.v1.StartResponse', createStartResponse, writeStartResponse, readStartResponse);
 
 export function createDeleteTaskRequest(init) {
   return { containerId: '', ...init };
@@ -183,7 +183,7 @@ export function readDeleteTaskRequest(r, end) {
   }
   return m;
 }
-export const DeleteTaskRequest = messageType('containerd.services.tasks.v1.DeleteTaskRequest', createDeleteTaskRequest, writeDeleteTaskRequest, readDeleteTaskRequest);
+export const DeleteTaskRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.DeleteTaskRequest', createDeleteTaskRequest, writeDeleteTaskRequest, readDeleteTaskRequest);
 
 export function createDeleteResponse(init) {
   return { id: '', pid: 0, exitStatus: 0, exitedAt: undefined, ...init };
@@ -222,7 +222,7 @@ export function readDeleteResponse(r, end) {
   }
   return m;
 }
-export const DeleteResponse = messageType('containerd.services.tasks.v1.DeleteResponse', createDeleteResponse, writeDeleteResponse, readDeleteResponse);
+export const DeleteResponse = /* @__PURE__ */ messageType('containerd.services.tasks.v1.DeleteResponse', createDeleteResponse, writeDeleteResponse, readDeleteResponse);
 
 export function createDeleteProcessRequest(init) {
   return { containerId: '', execId: '', ...init };
@@ -251,7 +251,7 @@ export function readDeleteProcessRequest(r, end) {
   }
   return m;
 }
-export const DeleteProcessRequest = messageType('containerd.services.tasks.v1.DeleteProcessRequest', createDeleteProcessRequest, writeDeleteProcessRequest, readDeleteProcessRequest);
+export const DeleteProcessRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.DeleteProcessRequest', createDeleteProcessRequest, writeDeleteProcessRequest, readDeleteProcessRequest);
 
 export function createGetRequest(init) {
   return { containerId: '', execId: '', ...init };
@@ -280,7 +280,7 @@ export function readGetRequest(r, end) {
   }
   return m;
 }
-export const GetRequest = messageType('containerd.services.tasks.v1.GetRequest', createGetRequest, writeGetRequest, readGetRequest);
+export const GetRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.GetRequest', createGetRequest, writeGetRequest, readGetRequest);
 
 export function createGetResponse(init) {
   return { process: undefined, ...init };
@@ -304,7 +304,7 @@ export function readGetResponse(r, end) {
   }
   return m;
 }
-export const GetResponse = messageType('containerd.services.tasks.v1.GetResponse', createGetResponse, writeGetResponse, readGetResponse);
+export const GetResponse = /* @__PURE__ */ messageType('containerd.services.tasks.v1.GetResponse', createGetResponse, writeGetResponse, readGetResponse);
 
 export function createListTasksRequest(init) {
   return { filter: '', ...init };
@@ -328,7 +328,7 @@ export function readListTasksRequest(r, end) {
   }
   return m;
 }
-export const ListTasksRequest = messageType('containerd.services.tasks.v1.ListTasksRequest', createListTasksRequest, writeListTasksRequest, readListTasksRequest);
+export const ListTasksRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.ListTasksRequest', createListTasksRequest, writeListTasksRequest, readListTasksRequest);
 
 export function createListTasksResponse(init) {
   return { tasks: emptyList, ...init };
@@ -352,7 +352,7 @@ export function readListTasksResponse(r, end) {
   }
   return m;
 }
-export const ListTasksResponse = messageType('containerd.services.tasks.v1.ListTasksResponse', createListTasksResponse, writeListTasksResponse, readListTasksResponse);
+export const ListTasksResponse = /* @__PURE__ */ messageType('containerd.services.tasks.v1.ListTasksResponse', createListTasksResponse, writeListTasksResponse, readListTasksResponse);
 
 export function createKillRequest(init) {
   return { containerId: '', execId: '', signal: 0, all: false, ...init };
@@ -391,7 +391,7 @@ export function readKillRequest(r, end) {
   }
   return m;
 }
-export const KillRequest = messageType('containerd.services.tasks.v1.KillRequest', createKillRequest, writeKillRequest, readKillRequest);
+export const KillRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.KillRequest', createKillRequest, writeKillRequest, readKillRequest);
 
 export function createExecProcessRequest(init) {
   return { containerId: '', stdin: '', stdout: '', stderr: '', terminal: false, spec: undefined, execId: '', ...init };
@@ -445,7 +445,7 @@ export function readExecProcessRequest(r, end) {
   }
   return m;
 }
-export const ExecProcessRequest = messageType('containerd.services.tasks.v1.ExecProcessRequest', createExecProcessRequest, writeExecProcessRequest, readExecProcessRequest);
+export const ExecProcessRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.ExecProcessRequest', createExecProcessRequest, writeExecProcessRequest, readExecProcessRequest);
 
 export function createResizePtyRequest(init) {
   return { containerId: '', execId: '', width: 0, height: 0, ...init };
@@ -484,7 +484,7 @@ export function readResizePtyRequest(r, end) {
   }
   return m;
 }
-export const ResizePtyRequest = messageType('containerd.services.tasks.v1.ResizePtyRequest', createResizePtyRequest, writeResizePtyRequest, readResizePtyRequest);
+export const ResizePtyRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.ResizePtyRequest', createResizePtyRequest, writeResizePtyRequest, readResizePtyRequest);
 
 export function createCloseIORequest(init) {
   return { containerId: '', execId: '', stdin: false, ...init };
@@ -518,7 +518,7 @@ export function readCloseIORequest(r, end) {
   }
   return m;
 }
-export const CloseIORequest = messageType('containerd.services.tasks.v1.CloseIORequest', createCloseIORequest, writeCloseIORequest, readCloseIORequest);
+export const CloseIORequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.CloseIORequest', createCloseIORequest, writeCloseIORequest, readCloseIORequest);
 
 export function createPauseTaskRequest(init) {
   return { containerId: '', ...init };
@@ -542,7 +542,7 @@ export function readPauseTaskRequest(r, end) {
   }
   return m;
 }
-export const PauseTaskRequest = messageType('containerd.services.tasks.v1.PauseTaskRequest', createPauseTaskRequest, writePauseTaskRequest, readPauseTaskRequest);
+export const PauseTaskRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.PauseTaskRequest', createPauseTaskRequest, writePauseTaskRequest, readPauseTaskRequest);
 
 export function createResumeTaskRequest(init) {
   return { containerId: '', ...init };
@@ -566,7 +566,7 @@ export function readResumeTaskRequest(r, end) {
   }
   return m;
 }
-export const ResumeTaskRequest = messageType('containerd.services.tasks.v1.ResumeTaskRequest', createResumeTaskRequest, writeResumeTaskRequest, readResumeTaskRequest);
+export const ResumeTaskRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.ResumeTaskRequest', createResumeTaskRequest, writeResumeTaskRequest, readResumeTaskRequest);
 
 export function createListPidsRequest(init) {
   return { containerId: '', ...init };
@@ -590,7 +590,7 @@ export function readListPidsRequest(r, end) {
   }
   return m;
 }
-export const ListPidsRequest = messageType('containerd.services.tasks.v1.ListPidsRequest', createListPidsRequest, writeListPidsRequest, readListPidsRequest);
+export const ListPidsRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.ListPidsRequest', createListPidsRequest, writeListPidsRequest, readListPidsRequest);
 
 export function createListPidsResponse(init) {
   return { processes: emptyList, ...init };
@@ -614,7 +614,7 @@ export function readListPidsResponse(r, end) {
   }
   return m;
 }
-export const ListPidsResponse = messageType('containerd.services.tasks.v1.ListPidsResponse', createListPidsResponse, writeListPidsResponse, readListPidsResponse);
+export const ListPidsResponse = /* @__PURE__ */ messageType('containerd.services.tasks.v1.ListPidsResponse', createListPidsResponse, writeListPidsResponse, readListPidsResponse);
 
 export function createCheckpointTaskRequest(init) {
   return { containerId: '', parentCheckpoint: '', options: undefined, ...init };
@@ -648,7 +648,7 @@ export function readCheckpointTaskRequest(r, end) {
   }
   return m;
 }
-export const CheckpointTaskRequest = messageType('containerd.services.tasks.v1.CheckpointTaskRequest', createCheckpointTaskRequest, writeCheckpointTaskRequest, readCheckpointTaskRequest);
+export const CheckpointTaskRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.CheckpointTaskRequest', createCheckpointTaskRequest, writeCheckpointTaskRequest, readCheckpointTaskRequest);
 
 export function createCheckpointTaskResponse(init) {
   return { descriptors: emptyList, ...init };
@@ -672,7 +672,7 @@ export function readCheckpointTaskResponse(r, end) {
   }
   return m;
 }
-export const CheckpointTaskResponse = messageType('containerd.services.tasks.v1.CheckpointTaskResponse', createCheckpointTaskResponse, writeCheckpointTaskResponse, readCheckpointTaskResponse);
+export const CheckpointTaskResponse = /* @__PURE__ */ messageType('containerd.services.tasks.v1.CheckpointTaskResponse', createCheckpointTaskResponse, writeCheckpointTaskResponse, readCheckpointTaskResponse);
 
 export function createUpdateTaskRequest(init) {
   return { containerId: '', resources: undefined, annotations: emptyMap, ...init };
@@ -719,7 +719,7 @@ export function readUpdateTaskRequest(r, end) {
   }
   return m;
 }
-export const UpdateTaskRequest = messageType('containerd.services.tasks.v1.UpdateTaskRequest', createUpdateTaskRequest, writeUpdateTaskRequest, readUpdateTaskRequest);
+export const UpdateTaskRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.UpdateTaskRequest', createUpdateTaskRequest, writeUpdateTaskRequest, readUpdateTaskRequest);
 
 export function createMetricsRequest(init) {
   return { filters: emptyList, ...init };
@@ -743,7 +743,7 @@ export function readMetricsRequest(r, end) {
   }
   return m;
 }
-export const MetricsRequest = messageType('containerd.services.tasks.v1.MetricsRequest', createMetricsRequest, writeMetricsRequest, readMetricsRequest);
+export const MetricsRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.MetricsRequest', createMetricsRequest, writeMetricsRequest, readMetricsRequest);
 
 export function createMetricsResponse(init) {
   return { metrics: emptyList, ...init };
@@ -767,7 +767,7 @@ export function readMetricsResponse(r, end) {
   }
   return m;
 }
-export const MetricsResponse = messageType('containerd.services.tasks.v1.MetricsResponse', createMetricsResponse, writeMetricsResponse, readMetricsResponse);
+export const MetricsResponse = /* @__PURE__ */ messageType('containerd.services.tasks.v1.MetricsResponse', createMetricsResponse, writeMetricsResponse, readMetricsResponse);
 
 export function createWaitRequest(init) {
   return { containerId: '', execId: '', ...init };
@@ -796,7 +796,7 @@ export function readWaitRequest(r, end) {
   }
   return m;
 }
-export const WaitRequest = messageType('containerd.services.tasks.v1.WaitRequest', createWaitRequest, writeWaitRequest, readWaitRequest);
+export const WaitRequest = /* @__PURE__ */ messageType('containerd.services.tasks.v1.WaitRequest', createWaitRequest, writeWaitRequest, readWaitRequest);
 
 export function createWaitResponse(init) {
   return { exitStatus: 0, exitedAt: undefined, ...init };
@@ -825,7 +825,7 @@ export function readWaitResponse(r, end) {
   }
   return m;
 }
-export const WaitResponse = messageType('containerd.services.tasks.v1.WaitResponse', createWaitResponse, writeWaitResponse, readWaitResponse);
+export const WaitResponse = /* @__PURE__ */ messageType('containerd.services.tasks.v1.WaitResponse', createWaitResponse, writeWaitResponse, readWaitResponse);
 
 export const TasksService = {
   name: 'containerd.services.tasks.v1.Tasks',

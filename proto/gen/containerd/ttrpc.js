@@ -45,7 +45,7 @@ export function readRequest(r, end) {
   }
   return m;
 }
-export const Request = messageType('ttrpc.Request', createRequest, writeRequest, readRequest);
+export const Request = /* @__PURE__ */ messageType('ttrpc.Request', createRequest, writeRequest, readRequest);
 
 export function createResponse(init) {
   return { status: undefined, payload: emptyBytes, ...init };
@@ -74,7 +74,7 @@ export function readResponse(r, end) {
   }
   return m;
 }
-export const Response = messageType('ttrpc.Response', createResponse, writeResponse, readResponse);
+export const Response = /* @__PURE__ */ messageType('ttrpc.Response', createResponse, writeResponse, readResponse);
 
 export function createKeyValue(init) {
   return { key: '', value: '', ...init };
@@ -103,4 +103,4 @@ export function readKeyValue(r, end) {
   }
   return m;
 }
-export const KeyValue = messageType('ttrpc.KeyValue', createKeyValue, writeKeyValue, readKeyValue);
+export const KeyValue = /* @__PURE__ */ messageType('ttrpc.KeyValue', createKeyValue, writeKeyValue, readKeyValue);

@@ -53,7 +53,7 @@ export function readDescriptor(r, end) {
   }
   return m;
 }
-export const Descriptor = messageType('containerd.types.Descriptor', createDescriptor, writeDescriptor, readDescriptor);
+export const Descriptor = /* @__PURE__ */ messageType('containerd.types.Descriptor', createDescriptor, writeDescriptor, readDescriptor);
 
 export function createEnvelope(init) {
   return { timestamp: undefined, namespace: '', topic: '', event: undefined, ...init };
@@ -92,7 +92,7 @@ export function readEnvelope(r, end) {
   }
   return m;
 }
-export const Envelope = messageType('containerd.types.Envelope', createEnvelope, writeEnvelope, readEnvelope);
+export const Envelope = /* @__PURE__ */ messageType('containerd.types.Envelope', createEnvelope, writeEnvelope, readEnvelope);
 
 export function createRuntimeRequest(init) {
   return { runtimePath: '', options: undefined, ...init };
@@ -121,7 +121,7 @@ export function readRuntimeRequest(r, end) {
   }
   return m;
 }
-export const RuntimeRequest = messageType('containerd.types.RuntimeRequest', createRuntimeRequest, writeRuntimeRequest, readRuntimeRequest);
+export const RuntimeRequest = /* @__PURE__ */ messageType('containerd.types.RuntimeRequest', createRuntimeRequest, writeRuntimeRequest, readRuntimeRequest);
 
 export function createRuntimeVersion(init) {
   return { version: '', revision: '', ...init };
@@ -150,7 +150,7 @@ export function readRuntimeVersion(r, end) {
   }
   return m;
 }
-export const RuntimeVersion = messageType('containerd.types.RuntimeVersion', createRuntimeVersion, writeRuntimeVersion, readRuntimeVersion);
+export const RuntimeVersion = /* @__PURE__ */ messageType('containerd.types.RuntimeVersion', createRuntimeVersion, writeRuntimeVersion, readRuntimeVersion);
 
 export function createRuntimeInfo(init) {
   return { name: '', version: undefined, options: undefined, features: undefined, annotations: emptyMap, ...init };
@@ -207,7 +207,7 @@ export function readRuntimeInfo(r, end) {
   }
   return m;
 }
-export const RuntimeInfo = messageType('containerd.types.RuntimeInfo', createRuntimeInfo, writeRuntimeInfo, readRuntimeInfo);
+export const RuntimeInfo = /* @__PURE__ */ messageType('containerd.types.RuntimeInfo', createRuntimeInfo, writeRuntimeInfo, readRuntimeInfo);
 
 export function createMetric(init) {
   return { timestamp: undefined, id: '', data: undefined, ...init };
@@ -241,7 +241,7 @@ export function readMetric(r, end) {
   }
   return m;
 }
-export const Metric = messageType('containerd.types.Metric', createMetric, writeMetric, readMetric);
+export const Metric = /* @__PURE__ */ messageType('containerd.types.Metric', createMetric, writeMetric, readMetric);
 
 export function createMount(init) {
   return { type: '', source: '', target: '', options: emptyList, ...init };
@@ -280,7 +280,7 @@ export function readMount(r, end) {
   }
   return m;
 }
-export const Mount = messageType('containerd.types.Mount', createMount, writeMount, readMount);
+export const Mount = /* @__PURE__ */ messageType('containerd.types.Mount', createMount, writeMount, readMount);
 
 export function createActiveMount(init) {
   return { mount: undefined, mountedAt: undefined, mountPoint: '', data: emptyMap, ...init };
@@ -332,7 +332,7 @@ export function readActiveMount(r, end) {
   }
   return m;
 }
-export const ActiveMount = messageType('containerd.types.ActiveMount', createActiveMount, writeActiveMount, readActiveMount);
+export const ActiveMount = /* @__PURE__ */ messageType('containerd.types.ActiveMount', createActiveMount, writeActiveMount, readActiveMount);
 
 export function createActivationInfo(init) {
   return { name: '', active: emptyList, system: emptyList, labels: emptyMap, ...init };
@@ -384,7 +384,7 @@ export function readActivationInfo(r, end) {
   }
   return m;
 }
-export const ActivationInfo = messageType('containerd.types.ActivationInfo', createActivationInfo, writeActivationInfo, readActivationInfo);
+export const ActivationInfo = /* @__PURE__ */ messageType('containerd.types.ActivationInfo', createActivationInfo, writeActivationInfo, readActivationInfo);
 
 export function createPlatform(init) {
   return { os: '', architecture: '', variant: '', osVersion: '', osFeatures: emptyList, ...init };
@@ -428,7 +428,7 @@ export function readPlatform(r, end) {
   }
   return m;
 }
-export const Platform = messageType('containerd.types.Platform', createPlatform, writePlatform, readPlatform);
+export const Platform = /* @__PURE__ */ messageType('containerd.types.Platform', createPlatform, writePlatform, readPlatform);
 
 export function createSandbox(init) {
   return { sandboxId: '', runtime: undefined, spec: undefined, labels: emptyMap, createdAt: undefined, updatedAt: undefined, extensions: emptyMap, sandboxer: '', ...init };
@@ -513,7 +513,7 @@ export function readSandbox(r, end) {
   }
   return m;
 }
-export const Sandbox = messageType('containerd.types.Sandbox', createSandbox, writeSandbox, readSandbox);
+export const Sandbox = /* @__PURE__ */ messageType('containerd.types.Sandbox', createSandbox, writeSandbox, readSandbox);
 
 export function createSandboxRuntime(init) {
   return { name: '', options: undefined, ...init };
@@ -542,4 +542,4 @@ export function readSandboxRuntime(r, end) {
   }
   return m;
 }
-export const SandboxRuntime = messageType('containerd.types.Sandbox.Runtime', createSandboxRuntime, writeSandboxRuntime, readSandboxRuntime);
+export const SandboxRuntime = /* @__PURE__ */ messageType('containerd.types.Sandbox.Runtime', createSandboxRuntime, writeSandboxRuntime, readSandboxRuntime);

@@ -30,7 +30,7 @@ export function readVersionResponse(r, end) {
   }
   return m;
 }
-export const VersionResponse = messageType('containerd.services.version.v1.VersionResponse', createVersionResponse, writeVersionResponse, readVersionResponse);
+export const VersionResponse = /* @__PURE__ */ messageType('containerd.services.version.v1.VersionResponse', createVersionResponse, writeVersionResponse, readVersionResponse);
 
 export const VersionService = {
   name: 'containerd.services.version.v1.Version',
