@@ -2,7 +2,6 @@
  * Becomes main.js of each large program. It runs the chunks of program.js from the same folder with
  * cached code, because compiling them takes longer than all else in a start.
  */
-import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
 import { cacheFolder } from '../lib/code-cache/cache-file.ts';
 import { compileScript, type Source } from '../lib/code-cache/cached-script.ts';
@@ -16,7 +15,6 @@ const commandRounds = 8;
 
 type Body = (require: (name: string) => unknown, module: object, meta: ImportMeta) => void;
 
-const requireModule = createRequire(import.meta.url);
 const programs = new Map<string, unknown>();
 const savesAtExit: (() => void)[] = [];
 
@@ -38,7 +36,12 @@ function compile(program: string, source: Source): Record<string, Body> {
 
 /** Programs load only modules of Node.js, and one another. */
 function requireOutside(name: string): unknown {
-  if (!name.startsWith('../')) return requireModule(name);
+  if (!name.startsWith('../')) {
+    const builtin = process.getBuiltinModule(name);
+    // Some packages try optional modules, and catch this error.
+    if (builtin === undefined) throw new Error(`the program has no module ${name}`);
+    return builtin;
+  }
   if (!programs.has(name)) programs.set(name, run(join(import.meta.dirname, name)));
   return programs.get(name);
 }

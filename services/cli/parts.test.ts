@@ -29,13 +29,19 @@ describe('parts', () => {
     }
   });
 
-  test('each name of a command of service → that command, and few others', async () => {
-    const all = childOf(whole, 'service');
-    for (const name of all.commands.flatMap(namesOf)) {
-      const service = childOf(await programFor('service', name), 'service');
-      assert.equal(childOf(service, name).helpInformation(), childOf(all, name).helpInformation());
-      assert.ok(service.commands.length < all.commands.length / 2, name);
-    }
+  for (const group of ['node', 'service', 'stack']) {
+    test(`each name of a command of ${group} → that command, and few others`, async () => {
+      const all = childOf(whole, group);
+      for (const name of all.commands.flatMap(namesOf)) {
+        const some = childOf(await programFor(group, name), group);
+        assert.equal(childOf(some, name).helpInformation(), childOf(all, name).helpInformation());
+        assert.ok(some.commands.length < all.commands.length / 2, name);
+      }
+    });
+  }
+
+  test('--version → no command', async () => {
+    assert.deepEqual(childrenOf(await programFor('--version')), []);
   });
 
   test('global options, also with a value that names a command → skipped', async () => {

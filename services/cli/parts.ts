@@ -26,6 +26,15 @@ export function part(
   };
 }
 
+/** Makes parts whose modules have a function that adds their commands. */
+export function addingWith<C>(context: C) {
+  type Add = (parent: ShoalCommand, context: C) => void;
+  return (names: readonly string[], load: () => Promise<Add>): Part => ({
+    names,
+    add: async (parent) => (await load())(parent, context),
+  });
+}
+
 /** Returns the arguments from the first one that is not an option of `parent` or its value. */
 export function afterOptions(parent: Command, args: readonly string[]): readonly string[] {
   const [first = '', ...rest] = args;

@@ -1,5 +1,8 @@
 /** The commands of `shoal`: docker's verbs, and `init` and `join` as shortcuts. */
 import type { Command } from 'commander';
+import { nodeCommand } from './commands/node/node.ts';
+import { serviceCommand } from './commands/service/service.ts';
+import { stackCommand } from './commands/stack/stack.ts';
 import type { Context } from './context.ts';
 import { type Part, part } from './parts.ts';
 
@@ -17,11 +20,9 @@ function swarmParts(context: Context): Part[] {
       (await import('./commands/status/status.ts')).statusCommand(context),
     ),
     part(['alert'], async () => (await import('./commands/alert.ts')).alertCommand(context)),
-    part(['node'], async () => (await import('./commands/node/node.ts')).nodeCommand(context)),
-    part(['service'], async (rest) =>
-      (await import('./commands/service/service.ts')).serviceCommand(context, rest),
-    ),
-    part(['stack'], async () => (await import('./commands/stack/stack.ts')).stackCommand(context)),
+    part(['node'], (rest) => nodeCommand(context, rest)),
+    part(['service'], (rest) => serviceCommand(context, rest)),
+    part(['stack'], (rest) => stackCommand(context, rest)),
     part(['route'], async () => (await import('./commands/route/route.ts')).routeCommand(context)),
     part(['network'], async () =>
       (await import('./commands/network/network.ts')).networkCommand(context),

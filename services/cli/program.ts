@@ -57,7 +57,8 @@ export async function makeProgram(options: ProgramOptions): Promise<Program> {
       'shoal service create --name web --replicas 3 -p 8080:80 nginx',
     );
   const shared = context ?? (await makeContext(program, env));
-  await addParts(program, programParts(shared, program, version), args);
+  const isVersion = args[0] === '-v' || args[0] === '--version';
+  if (!isVersion) await addParts(program, programParts(shared, program, version), args);
   hintAtHelp(program, 'shoal');
   if (afterOptions(program, args)[0] === 'compose') {
     program.showHelpAfterError("Run a Compose file with 'shoal stack deploy -c compose.yml NAME'.");

@@ -1,7 +1,13 @@
 /** Describes routes in words, for the command line and the dashboard. */
 import { fallbackHosts, isFallback } from '#model/edge/fallback';
 import { routeTitle } from '#model/edge/route-titles';
+import { routeLabel } from '#model/settings/types/route';
 import type { EdgeNodeJson, RouteJson, RouteTrafficJson } from '#services/shared/api-types/edge';
+import type { ServiceSpecJson } from '#services/shared/api-types/specs';
+
+export function routesText({ Labels }: ServiceSpecJson): string {
+  return Labels?.[routeLabel] ?? '';
+}
 
 /** The nodes that are named for one problem. */
 const nodesMax = 4;

@@ -11,8 +11,9 @@ import { path } from '#services/shared/client/api';
 import type { Client } from '#services/shared/client/client';
 import { registryHeaders } from '#services/shared/client/registry-auth';
 import { isSameService } from '#services/shared/service-spec/compare';
+import { routesText } from '#services/shared/service-spec/route-text';
 import type { ConsentFlags } from '#services/workflows/deploy/gate';
-import { noteAddresses, routesText } from '#services/workflows/deploy/routes/addresses';
+import { noteAddresses } from '#services/workflows/deploy/routes/addresses';
 import {
   awaitProtections,
   hasProtections,

@@ -2,7 +2,7 @@
 import { warningText } from '#lib/text/warning';
 import { type Setting, settings } from '#model/settings/table';
 import type { ServiceSpecJson } from '#services/shared/api-types/specs';
-import { routesText } from '#services/workflows/deploy/routes/addresses';
+import { routesText } from '#services/shared/service-spec/route-text';
 import type { Context } from '../../context.ts';
 import { flaggedLabels } from '../setting-flags.ts';
 import type { ServiceFlags } from './flags.ts';

@@ -3,18 +3,13 @@
 import type { Command } from 'commander';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { addParts, type Part } from '../../parts.ts';
-
-type Add = (service: ShoalCommand, context: Context) => void;
+import { addingWith, addParts } from '../../parts.ts';
 
 export async function serviceCommand(context: Context, args: readonly string[]): Promise<Command> {
   const service = new ShoalCommand('service')
     .description('Manage the services of the swarm')
     .enablePositionalOptions();
-  const adding = (names: readonly string[], load: () => Promise<Add>): Part => ({
-    names,
-    add: async (parent) => (await load())(parent, context),
-  });
+  const adding = addingWith(context);
   const parts = [
     adding(
       ['create', 'update', 'scale', 'run-now', 'rm'],

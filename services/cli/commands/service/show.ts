@@ -7,7 +7,7 @@ import type { ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
 import { filtersParameter, path } from '#services/shared/client/api';
 import type { Client } from '#services/shared/client/client';
 import { isBlueGreen } from '#services/shared/service-spec/release-text';
-import { routesText } from '#services/workflows/deploy/routes/addresses';
+import { routesText } from '#services/shared/service-spec/route-text';
 import { isJob } from '#services/workflows/deploy/wait/convergence';
 import { nextRunText } from '#services/workflows/deploy/wait/display';
 import type { ShoalCommand } from '../../command.ts';

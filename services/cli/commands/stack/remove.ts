@@ -12,6 +12,7 @@ import {
   inRemovalOrder,
   stackFilter,
 } from '#services/workflows/deploy/stack/objects';
+import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { unfollow } from './follow.ts';
 import { readFollowed } from './followed.ts';
@@ -52,7 +53,7 @@ async function removeStack(context: Context, stack: string): Promise<boolean> {
   return isComplete;
 }
 
-export async function removeStacks(
+async function removeStacks(
   context: Context,
   stacks: readonly string[],
   { detach }: { readonly detach?: boolean },
@@ -71,4 +72,15 @@ export async function removeStacks(
   }
   if (failed.length === 0) return;
   throw new Error(`failed to remove some resources from stack: ${failed.join(', ')}`);
+}
+
+export function addRemoveCommand(stack: ShoalCommand, context: Context): void {
+  stack
+    .command('rm')
+    .aliases(['remove', 'down'])
+    .description('Remove stacks with their services, networks, secrets and configs')
+    .argument('<stack...>')
+    .option('-d, --detach', 'Do not wait until the tasks have ended', true)
+    .examples('shoal stack rm shop', 'shoal stack rm --detach=false shop')
+    .action((names: string[], flags: { detach: boolean }) => removeStacks(context, names, flags));
 }

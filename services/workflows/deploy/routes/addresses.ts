@@ -4,12 +4,11 @@ import { visible } from '#lib/text/visible';
 import { warningLine, warningText } from '#lib/text/warning';
 import { isFallback } from '#model/edge/fallback';
 import { settings } from '#model/settings/table';
-import { routeLabel } from '#model/settings/types/route';
 import type { ServiceJson, SwarmJson } from '#services/shared/api-types/cluster';
 import type { RouteJson } from '#services/shared/api-types/edge';
 import type { ServiceSpecJson } from '#services/shared/api-types/specs';
 import { ApiError, hasStatus } from '#services/shared/client/api';
-import { isWaiting, routeName } from '#services/shared/service-spec/route-text';
+import { isWaiting, routeName, routesText } from '#services/shared/service-spec/route-text';
 import type { DeployContext } from '../context.ts';
 import type { WaitFlags } from '../wait/wait.ts';
 import {
@@ -18,10 +17,6 @@ import {
   confirmedRoutes,
   hasProtections,
 } from './protections.ts';
-
-export function routesText({ Labels }: ServiceSpecJson): string {
-  return Labels?.[routeLabel] ?? '';
-}
 
 /** Says nothing about public certificates if the settings of the swarm cannot be read. */
 async function ownCertificateNote(context: DeployContext): Promise<string> {

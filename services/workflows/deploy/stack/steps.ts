@@ -2,10 +2,10 @@
 
 import type { ServiceSpecJson } from '#services/shared/api-types/specs';
 import type { StackSpecs } from '#services/shared/compose/specs/stack-specs';
+import { routesText } from '#services/shared/service-spec/route-text';
 import type { DeployContext } from '../context.ts';
 import { dialledFirst } from '../plan/names.ts';
 import type { Finding } from '../plan/types.ts';
-import { routesText } from '../routes/addresses.ts';
 import type { Handover } from '../routes/handover.ts';
 import { dependenciesFirst, dependsOnAny } from '../service/order.ts';
 import { writeOnce } from '../wait/elections.ts';

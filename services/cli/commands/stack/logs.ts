@@ -1,0 +1,20 @@
+/** `shoal stack logs`. */
+
+import { path } from '#services/shared/client/api';
+import { checkStackName } from '#services/workflows/deploy/stack/objects';
+import type { ShoalCommand } from '../../command.ts';
+import type { Context } from '../../context.ts';
+import { addTaskLogFlags, printTaskLogs, type ServiceLogFlags } from '../service/logs.ts';
+
+export function addLogsCommand(stack: ShoalCommand, context: Context): void {
+  const command = stack
+    .command('logs')
+    .description('Show what the tasks of all services of a stack have logged')
+    .argument('<stack>')
+    .examples('shoal stack logs --follow --tail 20 shop')
+    .action((name: string, flags: ServiceLogFlags) => {
+      checkStackName(name);
+      return printTaskLogs(context, path`/shoal/v1/stacks/${name}/logs`, flags);
+    });
+  addTaskLogFlags(command);
+}
