@@ -112,6 +112,28 @@ test('migration of files: a full disk → the new forms are read, until a file i
   await fc.assert(property, options);
 });
 
+for (const operation of ['list', 'read'] as const) {
+  test(`migration of files: ${operation} fails during the start → a warning, and the new forms are read`, async () => {
+    const property = fc.property(nodes, async (node) => {
+      const healthy = placeFiles(new MemoryDisk(), node).mount();
+      let isFailing = true;
+      const flaky = (path: string) =>
+        isFailing ? Promise.reject(new Error('EIO')) : healthy[operation](path);
+      const warnings: string[] = [];
+      const warn = (message: string): void => void warnings.push(message);
+      const disk = await migrateFiles(
+        '/data',
+        { ...healthy, [operation]: flaky },
+        { ...log, warn },
+      );
+      isFailing = false;
+      assert.ok(warnings.length > 0);
+      await assertRead(disk, node);
+    });
+    await fc.assert(property, options);
+  });
+}
+
 for (const [path, text] of [
   [tablesPath, JSON.stringify({ version: 1, checksum: 1, tables: [oldTable] })],
   [tablesPath, JSON.stringify({ version: 2, tables: [oldTable] })],

@@ -2,56 +2,77 @@
  * Rewrites the files of earlier releases before the daemon reads them. It runs at every start and
  * keeps no mark, because the previous release may have run in between.
  */
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { writeDurable } from '#lib/disk/durable';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { steps } from './steps.ts';
+import { type FileStep, steps } from './steps.ts';
 
-interface Migrated {
-  readonly before: Buffer;
-  readonly after: string;
-}
+type Steps = readonly FileStep[];
 
-/** Undefined if the file stays as it is. The reader of a damaged or unreadable file reports that. */
-async function migrate(disk: Disk, path: string, own: typeof steps): Promise<Migrated | undefined> {
+/** Undefined if the file stays as it is. The reader of a damaged file reports that. */
+function migrated(content: Buffer | undefined, own: Steps): string | undefined {
+  if (content === undefined) return undefined;
+  const text = content.toString();
   try {
-    const before = await disk.read(path);
-    if (before === undefined) return undefined;
-    const text = before.toString();
     const after = own.reduce((last, step) => step.migrate(last) ?? last, text);
-    return after === text ? undefined : { before, after };
+    return after === text ? undefined : after;
   } catch {
     return undefined;
   }
 }
 
-/**
- * Returns the disk that the daemon must use. A daemon also starts on a full disk: a file that cannot
- * be rewritten is then read in its new form, and the next start tries again.
- */
-export async function migrateFiles(dataRoot: string, disk: Disk, log: Logger): Promise<Disk> {
-  const unsaved = new Map<string, Migrated>();
-  for (const [folder, ofFolder] of Map.groupBy(steps, (step) => step.folder)) {
-    for (const name of await disk.list(join(dataRoot, folder)).catch(() => [])) {
-      const path = join(dataRoot, folder, name);
-      const own = ofFolder.filter(({ names }) => names.test(name));
-      const file = own.length > 0 ? await migrate(disk, path, own) : undefined;
-      if (file === undefined) continue;
-      try {
-        await writeDurable(disk, path, file.after);
-        log.info('migrated a file of an earlier release', { path });
-      } catch (error) {
-        unsaved.set(path, file);
-        log.warn('a migrated file was not saved', { path, err: explain(error) });
-      }
+function stepsFor(path: string, ofFolder: Steps): Steps {
+  return ofFolder.filter(({ names }) => names.test(basename(path)));
+}
+
+/** Returns whether all files are known to have today's form now. */
+async function migrateFolder(
+  folder: string,
+  ofFolder: Steps,
+  disk: Disk,
+  log: Logger,
+): Promise<boolean> {
+  let isDone = true;
+  const failed = (path: string, error: unknown): [] => {
+    isDone = false;
+    log.warn('files were not migrated on disk; the next start tries again', {
+      path,
+      err: explain(error),
+    });
+    return [];
+  };
+  for (const name of await disk.list(folder).catch((error: unknown) => failed(folder, error))) {
+    const path = join(folder, name);
+    const own = stepsFor(path, ofFolder);
+    try {
+      const after = own.length > 0 ? migrated(await disk.read(path), own) : undefined;
+      if (after === undefined) continue;
+      await writeDurable(disk, path, after);
+      log.info('migrated a file of an earlier release', { path });
+    } catch (error) {
+      failed(path, error);
     }
   }
-  if (unsaved.size === 0) return disk;
+  return isDone;
+}
+
+/**
+ * Returns the disk that the daemon must use. A daemon also starts on a disk that is full or fails:
+ * the files of a folder that could not be listed, read or rewritten are then migrated at each read.
+ */
+export async function migrateFiles(dataRoot: string, disk: Disk, log: Logger): Promise<Disk> {
+  const unfinished = new Map<string, Steps>();
+  for (const [folder, ofFolder] of Map.groupBy(steps, (step) => join(dataRoot, step.folder))) {
+    if (!(await migrateFolder(folder, ofFolder, disk, log))) unfinished.set(folder, ofFolder);
+  }
+  if (unfinished.size === 0) return disk;
   const read: Disk['read'] = async (path) => {
-    const [content, file] = [await disk.read(path), unsaved.get(path)];
-    return file && content?.equals(file.before) ? Buffer.from(file.after) : content;
+    const content = await disk.read(path);
+    const own = stepsFor(path, unfinished.get(dirname(path)) ?? []);
+    const after = own.length > 0 ? migrated(content, own) : undefined;
+    return after === undefined ? content : Buffer.from(after);
   };
   return { ...disk, read };
 }
