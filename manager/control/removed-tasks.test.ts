@@ -37,7 +37,8 @@ test('removed tasks: always → listed as they were, without a copy of their spe
       (object) => ({ table: 'task', kind: 'remove', object, previous: object }) as const,
     );
     removed.follow({ version: 1, changes });
-    const listed = (await Array.fromAsync(removed.slices(3))).flat();
+    const listed: Task[] = [];
+    for await (const part of removed.slices(3)) listed.push(...part);
     assert.deepEqual(listed, all);
     assert.ok(listed.every(({ spec }, at) => spec === all[at]?.spec));
   });

@@ -38,8 +38,8 @@ function entryOf(task: Task, untilMs: number): Entry {
 
 function taskOf({ spec, serviceAnnotations, endpoint, networks, rest }: Entry): Task {
   const task = Task.decode(Buffer.from(rest, 'latin1'));
-  for (const [at, each] of task.networks.entries()) each.network = networks[at];
-  return Object.assign(task, { spec, serviceAnnotations, endpoint });
+  const attachments = task.networks.map((each, at) => ({ ...each, network: networks[at] }));
+  return { ...task, spec, serviceAnnotations, endpoint, networks: attachments };
 }
 
 export class RemovedTasks {

@@ -49,7 +49,7 @@ function encode(events: StoreEvent[]): Uint8Array {
   return StoreSnapshot.encode(StoreSnapshot.create({ events }));
 }
 
-function unpack({ packed }: Block): StoreEvent[] {
+function unpack({ packed }: Block): readonly StoreEvent[] {
   return StoreSnapshot.decode(inflateRawSync(packed)).events;
 }
 
@@ -131,7 +131,7 @@ export class Lane {
   /** The newest events are never due: they are one event, or less than the lane holds. */
   #takeOldest(): StoreEvent | undefined {
     const block = this.#oldest.length === 0 ? this.#blocks.shift() : undefined;
-    if (block !== undefined) this.#oldest = unpack(block);
+    if (block !== undefined) this.#oldest = [...unpack(block)];
     return this.#oldest.shift();
   }
 }
