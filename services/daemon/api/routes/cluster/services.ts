@@ -5,6 +5,7 @@
 
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
+import { ignoreRejection } from '#lib/signal';
 import { hasRole } from '#model/access/roles';
 import { splitWarnings } from '#model/checks/split-volumes';
 import { overlapWarnings, serviceWarnings } from '#model/checks/warnings';
@@ -181,8 +182,10 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const serviceVersion = Version.create({ index: versionParam(request, 'service') });
   const rollback = rollbackOf(request);
   const body = await readServiceBody(request);
+  // Reads that run side by side share one confirmation by the majority of the managers.
+  const finding = ignoreRejection(resolveService(control, request, request.param('id')));
   const read = await readServiceSpec(deps, control, request, body);
-  const current = await resolveService(control, request, request.param('id'));
+  const current = await finding;
   const plain = withPlainSettings(withStoredPasswords(read, current), current.spec);
   const whole = withSwapSettings(withStoredAddresses(plain, current), request, current);
   const routed = rollback === Rollback.NONE ? withRoutePorts(whole, current) : undefined;
