@@ -7,6 +7,7 @@ import { isSecretKind } from '#model/stored/kinds';
 import type {
   Cluster,
   ClusterSpec,
+  Config,
   Resource,
   Secret,
   Service,
@@ -43,6 +44,11 @@ export function redactTask(task: Task): Task {
 
 export function redactSecret(secret: Secret): Secret {
   return { ...secret, spec: secret.spec && { ...secret.spec, data: nothing } };
+}
+
+/** For callers that do not need the data, which may be a megabyte. */
+export function redactConfig(config: Config): Config {
+  return { ...config, spec: config.spec && { ...config.spec, data: nothing } };
 }
 
 export function redactResource(resource: Resource): Resource {

@@ -3741,6 +3741,8 @@ export declare function writeUpdateConfigResponse(message: UpdateConfigResponse,
 /** Lists the configs that match all filters. */
 export interface ListConfigsRequest {
   readonly filters: ListConfigsRequestFilters | undefined;
+  /** Leaves out the data of each config. Older managers ignore this. */
+  readonly withoutData: boolean;
 }
 export declare const ListConfigsRequest: MessageType<ListConfigsRequest>;
 export declare function createListConfigsRequest(init?: Partial<ListConfigsRequest>): ListConfigsRequest;

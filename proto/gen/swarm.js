@@ -9992,10 +9992,11 @@ export function readUpdateConfigResponse(r, end) {
 export const UpdateConfigResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateConfigResponse', createUpdateConfigResponse, writeUpdateConfigResponse, readUpdateConfigResponse);
 
 export function createListConfigsRequest(init) {
-  return { filters: undefined, ...init };
+  return { filters: undefined, withoutData: false, ...init };
 }
 export function writeListConfigsRequest(m, w) {
   if (m.filters !== undefined) writeListConfigsRequestFilters(m.filters, w.uint32(10).fork()).ldelim();
+  if (m.withoutData !== false) w.uint32(8000).bool(m.withoutData);
   return w;
 }
 export function readListConfigsRequest(r, end) {
@@ -10005,6 +10006,10 @@ export function readListConfigsRequest(r, end) {
     switch (tag >>> 3) {
       case 1: {
         m.filters = readListConfigsRequestFilters(r, readEnd(r));
+        break;
+      }
+      case 1000: {
+        m.withoutData = r.bool();
         break;
       }
       default:

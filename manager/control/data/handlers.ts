@@ -9,7 +9,7 @@ import { Config, Secret } from '#proto/gen/swarm';
 import { refuseBadAlertSecret, refuseUsedForAlerts } from '../alerts/checks.ts';
 import { refuseLockout, refuseUsedByTargets } from '../backups/secrets.ts';
 import { refuseBadGitSecret, refuseUsedForGit } from '../git/secrets.ts';
-import { redactSecret } from '../redact.ts';
+import { redactConfig, redactSecret } from '../redact.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { refuseBadReplacement, refuseUsedForCertificates } from './certificate-checks.ts';
 import { refuseBadDnsSecret } from './dns-secret-checks.ts';
@@ -48,7 +48,10 @@ export function dataHandlers(deps: ControlDeps): Pick<ControlHandlers, DataMetho
     getSecret: async ({ secretId }) => ({ secret: redactSecret(secrets.get(secretId)) }),
     getConfig: async ({ configId }) => ({ config: configs.get(configId) }),
     listSecrets: async ({ filters }) => ({ secrets: secrets.list(filters).map(redactSecret) }),
-    listConfigs: async ({ filters }) => ({ configs: configs.list(filters) }),
+    listConfigs: async ({ filters, withoutData }) => {
+      const found = configs.list(filters);
+      return { configs: withoutData ? found.map(redactConfig) : found };
+    },
     createSecret: async ({ spec, replace }, { signal }) => {
       validateSecretSpec(spec);
       if (replace) await refuseLockout(deps, spec, signal);

@@ -184,6 +184,11 @@ export abstract class Api {
     return this.get<T[]>(path, { filters: filtersParameter(filters) });
   }
 
+  /** Like `list` for secrets or configs, without their data. Docker sends that of configs anyway. */
+  async listBriefly<T>(path: string, filters: readonly string[]): Promise<T[]> {
+    return this.get<T[]>(path, { filters: filtersParameter(filters), brief: path === '/configs' });
+  }
+
   async post<T = Json>(path: string, options: CallOptions = {}): Promise<T> {
     return this.#json('POST', path, options);
   }

@@ -64,7 +64,7 @@ function columns(kind: ReferenceKind, nowMs: number): Column<DataJson>[] {
 }
 
 async function list(context: Context, kind: ReferenceKind, flags: FilterFlags): Promise<void> {
-  const found = await context.client().list<DataJson>(`/${kind}s`, flags.filter);
+  const found = await context.client().listBriefly<DataJson>(`/${kind}s`, flags.filter);
   const sorted = found.sort((a, b) => compareNatural(a.Spec.Name, b.Spec.Name));
   printList(context, sorted, columns(kind, context.nowMs()), ({ ID }) => ID, flags);
 }

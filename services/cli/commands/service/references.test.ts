@@ -32,7 +32,7 @@ describe('service create', () => {
       run.seen.map(({ request }) => request),
       [
         'GET /secrets?filters={"name":{"key":true,"key2":true}}',
-        'GET /configs?filters={"name":{"conf":true}}',
+        'GET /configs?filters={"name":{"conf":true}}&brief=1',
         'POST /shoal/v1/anonymous-volumes/check',
         'POST /services/create',
       ],

@@ -16,7 +16,7 @@ async function findIds(
   if (names.length === 0) return new Map();
   // The filter matches longer names, too.
   const filters = names.map((name) => `name=${name}`);
-  const found = await client.list<DataJson>(`/${kind}s`, filters);
+  const found = await client.listBriefly<DataJson>(`/${kind}s`, filters);
   const ids = new Map(found.map(({ ID, Spec }) => [Spec.Name, ID]));
   const unknown = names.find((name) => !ids.has(name));
   if (unknown !== undefined) throw new Error(`${kind} not found: ${unknown}`);

@@ -23,7 +23,7 @@ async function missingData(
   const used = services.flatMap(dataReferences).filter((reference) => reference.kind === kind);
   const names = [...new Set(used.map(({ name }) => name))].filter((name) => !own.has(name));
   if (names.length === 0) return [];
-  const stored = await client.get<DataJson[]>(`/${kind}s`);
+  const stored = await client.listBriefly<DataJson>(`/${kind}s`, []);
   const known = new Set(stored.map(({ Spec }) => Spec.Name));
   const missing = names.filter((name) => !known.has(name));
   return missing.map((name) => {

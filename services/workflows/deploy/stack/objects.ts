@@ -38,7 +38,7 @@ export async function findStack(client: Api, stack: string): Promise<StackObject
     client.list<ServiceJson>('/services', filters),
     client.list<NetworkJson>('/networks', filters),
     client.list<DataJson>('/secrets', filters),
-    client.list<DataJson>('/configs', filters),
+    client.listBriefly<DataJson>('/configs', filters),
   ]);
   return { services, networks, secrets, configs };
 }

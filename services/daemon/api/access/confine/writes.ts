@@ -135,6 +135,7 @@ function dataChecks(scope: Scope): WriteChecks {
       const name = spec?.annotations?.name ?? '';
       const query = {
         filters: ListConfigsRequestFilters.create({ names: [name] }),
+        withoutData: true,
       };
       const replaced = replace
         ? (await scope.control.listConfigs(query, options)).configs

@@ -39,6 +39,15 @@ for (const kind of ['secret', 'config'] as const) {
       assert.deepEqual(await harness.get(`/${kind}s/${id.slice(0, 12)}`), found);
     });
 
+    test('list: brief → the same objects without data', async () => {
+      idOf(await make('brief', { Labels: { a: 'b' } }));
+      const path = `/${kind}s?${filters({ name: ['brief'] })}`;
+      const [whole] = await harness.get(path);
+      const { Data, ...Spec } = whole.Spec;
+      assert.equal(Data, kind === 'config' ? data : undefined);
+      assert.deepEqual(await harness.get(`${path}&brief=1`), [{ ...whole, Spec }]);
+    });
+
     test('create: a name that is taken → 409; data that is not base64 → 400 without it', async () => {
       idOf(await make('twice', { Labels: null }));
       assert.equal((await make('twice')).status, 409);

@@ -40,7 +40,7 @@ interface Filters {
 /** The calls for one kind of object: they differ in the names of methods and fields. */
 interface Calls<T, S> {
   get(id: string): Promise<T | undefined>;
-  list(filters: Filters): Promise<readonly T[]>;
+  list(filters: Filters, withoutData?: boolean): Promise<readonly T[]>;
   create(init: { readonly spec: S; readonly replace: boolean }): Promise<T | undefined>;
   update(id: string, version: Version, spec: S): Promise<unknown>;
   remove(id: string): Promise<unknown>;
@@ -79,9 +79,9 @@ const configs: Kind<Config, ConfigSpec> = {
   toJson: configJson,
   calls: (control, options) => ({
     get: async (configId) => (await control.getConfig({ configId }, options)).config,
-    list: async (wanted) => {
+    list: async (wanted, withoutData = false) => {
       const filters = ListConfigsRequestFilters.create(wanted);
-      return (await control.listConfigs({ filters }, options)).configs;
+      return (await control.listConfigs({ filters, withoutData }, options)).configs;
     },
     create: async (init) =>
       (await control.createConfig(CreateConfigRequest.create(init), options)).config,
@@ -107,12 +107,13 @@ function routesOf<T extends { readonly id: string }, S>({
     codec.decode(await requiredJson(request), '');
   const list: Handler<RouteDeps> = async (deps, request) => {
     const wanted = request.filters(filterKeys);
-    const found = await callsFor(deps, request).list({
+    const filters = {
       names: wanted.get('names'),
       namePrefixes: wanted.get('name'),
       idPrefixes: wanted.get('id'),
       labels: wanted.pairs('label'),
-    });
+    };
+    const found = await callsFor(deps, request).list(filters, request.flag('brief'));
     return jsonList(found, toJson);
   };
   const create: Handler<RouteDeps> = async (deps, request) => {
