@@ -23,7 +23,7 @@ interface Resource {
 
 /** The names are those of `measure.sh`. Each slack is less than a leak of one for each task. */
 const resources: Readonly<Record<string, Resource>> = {
-  // After a collection. Events that a manager has read from a snapshot share no strings.
+  // After a collection. Objects that a manager has read from a snapshot share no strings.
   'shoald-heap': { unit: 'MiB', slack: 5, warmsUp: true, ofRestart: 8, ofLeader: 10 },
   // This finds leaks outside the heap. The buffers of the Raft log alone swing by 27 MiB.
   'shoald-memory': { unit: 'MiB', slack: 30, warmsUp: true, ofLeader: 25 },

@@ -90,7 +90,12 @@ function emitMessage(message: protobuf.Type, refer: Refer): string[] {
 
 function emitEnum(type: protobuf.Enum): string[] {
   const entries = Object.entries(type.values).map(([key, value]) => `  ${key}: ${value},`);
-  return [`export const ${nameOf(type)} = ${pure} globalThis.Object.freeze({`, ...entries, '});', ''];
+  return [
+    `export const ${nameOf(type)} = ${pure} globalThis.Object.freeze({`,
+    ...entries,
+    '});',
+    '',
+  ];
 }
 
 function methodKey(method: protobuf.Method): string {
