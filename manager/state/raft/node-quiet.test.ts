@@ -45,6 +45,16 @@ describe('raft node: a quiet log', () => {
     await cluster.stopAll();
   });
 
+  it('the snapshot cannot be written → not tried again', async () => {
+    const cluster = new TestCluster({ options });
+    await cluster.form(1);
+    cluster.get('n1').disk.failNext('sync', /snap/, 'ENOSPC');
+    await write(cluster, 10);
+    await cluster.run(2 * quietMs);
+    assert.deepEqual(snapshotsOf(cluster.get('n1')), []);
+    await cluster.stopAll();
+  });
+
   it('a follower was away → the others have dropped their log, and it gets the snapshot', async () => {
     const cluster = new TestCluster({ options });
     await cluster.form(3);

@@ -171,9 +171,10 @@ export class Snapshotter {
     return (isLong || isLarge || this.#isQuietDue(bytes)) && this.#hasPaused;
   }
 
+  /** It only saves memory, so it is not tried again on a disk that may be full. */
   #isQuietDue(bytes: number): boolean {
     const bytesMin = Math.max(quietLogBytes, this.#snapshotBytes / quietCostMax);
-    return this.#isQuiet && bytes - this.#lastBytes >= bytesMin;
+    return this.#isQuiet && !this.#hasFailed && bytes - this.#lastBytes >= bytesMin;
   }
 
   get #hasPaused(): boolean {
