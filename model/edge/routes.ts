@@ -133,9 +133,6 @@ const noRouting: Routing = { hosts: new Map(), fallback: undefined, rivals: new 
 /** By the first routed service: the last result, and the services that it was made from. */
 const routings = new WeakMap<Service, { services: readonly Service[]; routing: Routing }>();
 
-/** Loops ask once for each host, and must not look at all services each time. */
-const routingsByList = new WeakMap<readonly Service[], Routing>();
-
 function routingAmong(services: readonly Service[]): Routing {
   const claims = new HostClaims();
   const hosts = new Map<string, Service[]>();
@@ -158,7 +155,12 @@ function routingAmong(services: readonly Service[]): Routing {
   return { hosts, fallback, rivals };
 }
 
-function knownRoutingAmong(services: readonly Service[]): Routing {
+/**
+ * The control API refuses routes that conflict. A takeover or an older manager may have stored such
+ * routes all the same; the older service then keeps its route.
+ */
+export function routingOf(view: ServicesView): Routing {
+  const services = view.service.all().filter(isRoutedService);
   const [first] = services;
   if (first === undefined) return noRouting;
   const last = routings.get(first);
@@ -169,16 +171,6 @@ function knownRoutingAmong(services: readonly Service[]): Routing {
   const routing = routingAmong(services);
   routings.set(first, { services, routing });
   return routing;
-}
-
-/**
- * The control API refuses routes that conflict. A takeover or an older manager may have stored such
- * routes all the same; the older service then keeps its route.
- */
-export function routingOf(view: ServicesView): Routing {
-  return routingsByList.getOrInsertComputed(view.service.all(), (all) =>
-    knownRoutingAmong(all.filter(isRoutedService)),
-  );
 }
 
 /** By host: the services that serve it, oldest first. */

@@ -352,14 +352,3 @@ describe('store: watching', () => {
     );
   });
 });
-
-it('store: all objects of a table → the same array, until a write changes that table', async () => {
-  const store = createTestStore();
-  await store.update((tx) => {
-    const before = tx.service.all();
-    tx.create('task', Task.create({ id: 't1' }));
-    assert.equal(tx.service.all(), before);
-    tx.create('service', Service.create({ id: 's1' }));
-    assert.deepEqual([before.length, tx.service.all().length], [0, 1]);
-  });
-});

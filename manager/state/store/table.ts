@@ -121,8 +121,6 @@ export function holderOfName(
   return idsWhere(name, table, 'name', key).find((id) => id !== object.id);
 }
 
-const lists = new WeakMap<Table, readonly StoredObject[]>();
-
 /** Calls `tables` on each access, so it always reads the present table. */
 export class TableReader<T extends TableName> implements TableView<T> {
   readonly #name: T;
@@ -150,8 +148,7 @@ export class TableReader<T extends TableName> implements TableView<T> {
   }
 
   all(): readonly Objects[T][] {
-    const list = lists.getOrInsertComputed(this.#current(), ({ objects }) => objects.values());
-    return list as readonly Objects[T][];
+    return this.#current().objects.values() as Objects[T][];
   }
 
   where(index: Indexes[T], key: string): readonly Objects[T][] {

@@ -69,7 +69,7 @@ export function slotKey(serviceId: string, slot: number): string {
 export interface TableView<T extends TableName> {
   readonly size: number;
   get(id: string): Objects[T] | undefined;
-  /** Sorted by id. The same array until the table changes, so it can be the key of a cache. */
+  /** Sorted by id. */
   all(): readonly Objects[T][];
   /** The objects with this key in `index`, sorted by id. */
   where(index: Indexes[T], key: string): readonly Objects[T][];

@@ -14,7 +14,7 @@ import { deepEqual } from '#model/base/equal';
 import { certifiedHosts, dashboardIn } from '#model/dashboard/site';
 import { certificateOf, hostCertificates, routeAuthorityOf } from '#model/edge/certificates';
 import { optionsOf } from '#model/edge/options';
-import { certificateSecretOf, hasRoutes, routedHosts } from '#model/edge/routes';
+import { certificateSecretOf, hasRoutes, routedHosts, routingOf } from '#model/edge/routes';
 import { secretCertificate } from '#model/edge/secret-certificate';
 import { servicesThatWait } from '#model/edge/waits';
 import { type HostCertificate, HostCertificateIssuer } from '#proto/gen/swarm';
@@ -41,7 +41,8 @@ export interface KeeperDeps {
 
 /** Returns a function that plans a host. Its result is undefined if the host needs no record. */
 function plannerOf(view: ReadTx, nowMs: number): (host: string) => HostPlan | undefined {
-  const hosts = routedHosts(view);
+  // This looks at all services, so it must not run for each host.
+  const { hosts, fallback } = routingOf(view);
   const settings = acmeIn(view);
   const dashboard = dashboardIn(view);
   return (host) => {
@@ -58,7 +59,8 @@ function plannerOf(view: ReadTx, nowMs: number): (host: string) => HostPlan | un
     const secret =
       name === undefined ? undefined : { name, content: secretCertificate(view, name, host) };
     const plan = planRouted(stored, { host, secret, ...settings }, nowMs);
-    return { ...plan, record: { ...plan.record, move: planMove(view, plan, nowMs) } };
+    const move = fallback && planMove(view, plan, nowMs);
+    return { ...plan, record: { ...plan.record, move } };
   };
 }
 

@@ -2,14 +2,13 @@
 import type { Change, ReadTx } from '#manager/state/store/types';
 import { hostObstacle, routeObstacle } from '#manager/traffic/edge/wait-reasons';
 import { hostCertificates } from '#model/edge/certificates';
-import { isRouted, routingOf } from '#model/edge/routes';
+import { isRouted } from '#model/edge/routes';
 import { isHostWaiting, isRouteWaiting, routesOfHost } from '#model/edge/waits';
 import type { HostMove } from '#proto/gen/swarm';
 import type { HostPlan } from './plan.ts';
 
-/** `view` still has the host's former record. */
-export function planMove(view: ReadTx, plan: HostPlan, nowMs: number): HostMove | undefined {
-  if (routingOf(view).fallback === undefined) return undefined;
+/** For a swarm with a fallback. `view` still has the host's former record. */
+export function planMove(view: ReadTx, plan: HostPlan, nowMs: number): HostMove {
   const { record, needsSigning } = plan;
   const isHeldBack =
     isHostWaiting(view, record.host) && (needsSigning || hostObstacle(view, record, nowMs) !== '');
