@@ -7,13 +7,13 @@
 import { setMaxListeners } from 'node:events';
 import { mkdir } from 'node:fs/promises';
 import { arch, hostname } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import type { Clock } from '#lib/clock';
 import { explain, ShoalError, unlessCode } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { mustRun } from '#lib/process/run';
 import { type Environment, smallJob } from '#lib/process/start';
 import { parentOf, runsInstalledProgram } from '#lib/process-identity';
+import { askVersion, ProgramFinder } from '#lib/program-finder';
 import type { Random } from '#lib/random';
 import { createNamespace } from '#proto/gen/containerd/namespaces';
 import type { NodeConditions } from '../conditions/node-conditions.ts';
@@ -144,6 +144,7 @@ export class ContainerdRuntime implements Runtime {
   readonly #logs: LogCollector;
   readonly #forwarders: LogForwarders;
   readonly #containers: ContainerdContainers;
+  readonly #runc: ProgramFinder<string>;
   readonly #deps: OpenedDeps;
   readonly #listeners = new Set<(event: RuntimeEvent) => void>();
   #pluginConnection: Connection | undefined;
@@ -158,7 +159,8 @@ export class ContainerdRuntime implements Runtime {
     this.#deps = deps;
     this.daemon = deps.daemon;
     this.features = { ...info, hasAppArmor: info.appArmorProfile !== undefined, warnings };
-    const searchPath = deps.environment?.PATH ?? '/usr/local/bin:/usr/bin';
+    const searchPath = deps.environment?.PATH ?? '/usr/local/bin:/usr/sbin:/usr/bin';
+    this.#runc = findRunc(searchPath);
     const trialPlace = { folder: scriptsIn(dataRoot), cgroupParent, info };
     this.ociRuntimes = openRuntimes(runtimes, trialPlace, { ...deps, searchPath });
 
@@ -320,9 +322,9 @@ export class ContainerdRuntime implements Runtime {
   }
 
   async versions(): Promise<{ containerd: string; runc: string }> {
-    const [{ version }, runc] = await Promise.all([
+    const [{ version }, runc = 'unknown'] = await Promise.all([
       this.#deps.connection.clients.version.version({}, callOptions),
-      runcVersion(),
+      this.#runc.find(),
     ]);
     return { containerd: version.replace(/^v/, '').replace(/~.*$/, ''), runc };
   }
@@ -406,10 +408,11 @@ async function chooseSnapshotter(connection: Connection): Promise<string> {
   throw new ShoalError('failed_precondition', 'containerd has no usable snapshotter');
 }
 
-async function runcVersion(): Promise<string> {
-  const stdout = await mustRun(['runc', '--version'], {
-    ...smallJob,
-    deadlineMs: versionWaitMsMax,
+/** Asks again only when the program has changed, because some clients call `info` very often. */
+function findRunc(searchPath: string): ProgramFinder<string> {
+  const paths = searchPath.split(delimiter).map((folder) => resolve(folder, 'runc'));
+  const options = { ...smallJob, deadlineMs: versionWaitMsMax };
+  return new ProgramFinder(paths, async (path) => {
+    return (await askVersion(['runc', path, '--version'], /version (\S+)/, options)).version;
   });
-  return /runc version (\S+)/.exec(stdout)?.[1] ?? 'unknown';
 }

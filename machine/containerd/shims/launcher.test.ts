@@ -1,6 +1,14 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -29,7 +37,11 @@ async function node(t: TestContext) {
   const call = async (id: string, action: string) => {
     const env = { PATH: `${root}:${process.env.PATH}` };
     const options = { cwd: bundle(id), env, encoding: 'latin1' } as const;
-    const { status, stdout, stderr } = spawnSync(join(root, 'launcher'), ['-id', id, action], options);
+    const { status, stdout, stderr } = spawnSync(
+      join(root, 'launcher'),
+      ['-id', id, action],
+      options,
+    );
     return { status, output: stdout + stderr, isReal: existsSync(bundle(id, 'called')) };
   };
   return { answers, state, launcher, bundle, call };

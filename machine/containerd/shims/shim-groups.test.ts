@@ -29,7 +29,8 @@ function node(step: (id: string) => Promise<unknown> = async () => {}) {
   };
   const groups = new ShimGroups({
     ...{ clock, logger: nullLogger, parentOf: (pid) => pid },
-    runsInstalledProgram: (pid) => shims[pid - 1]?.hasExited === false && !shims[pid - 1]?.isOutdated,
+    runsInstalledProgram: (pid) =>
+      shims[pid - 1]?.hasExited === false && !shims[pid - 1]?.isOutdated,
     launcher: {
       install: async () => (disk.isFull ? assert.fail('no space') : '/launcher'),
       recording: async (id, create) => {
@@ -94,7 +95,9 @@ test('shim groups: the shim is dead, outdated or worn → the next container get
 });
 
 test('shim groups: creations hang → other stacks start at once, and their own a little later', async () => {
-  const { clock, shimOf, start } = node(async (id) => id.startsWith('hung') && new Promise(() => {}));
+  const { clock, shimOf, start } = node(
+    async (id) => id.startsWith('hung') && new Promise(() => {}),
+  );
   for (const id of ['hung1', 'hung2', 'own']) void start(id, single(id));
   await start('other', single('other', 'blog'));
   await settle();

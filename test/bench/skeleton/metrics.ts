@@ -140,9 +140,19 @@ const idle: readonly Metric[] = [
   { id: 'memoryIdlePrivate', what: '  private', unit: 'MB', goal: ratioAtMost(1) },
   { id: 'memory100', what: '  with 100 tasks', unit: 'MB', quotedPeer: 163 },
   { id: 'memory100Private', what: '    private', unit: 'MB' },
-  { id: 'node100Memory', what: 'whole node, 100 containers: private', unit: 'MB', goal: ratioAtMost(0.45) },
+  {
+    id: 'node100Memory',
+    what: 'whole node, 100 containers: private',
+    unit: 'MB',
+    goal: ratioAtMost(0.45),
+  },
   { id: 'node100Cpu', what: '  CPU', unit: 'ms/s', goal: ratioAtMost(0.45) },
-  { id: 'node20Memory', what: 'whole node, 20 services: private', unit: 'MB', goal: ratioAtMost(1) },
+  {
+    id: 'node20Memory',
+    what: 'whole node, 20 services: private',
+    unit: 'MB',
+    goal: ratioAtMost(1),
+  },
   { id: 'node20Cpu', what: '  CPU', unit: 'ms/s', goal: ratioAtMost(0.8) },
 ];
 
