@@ -35,7 +35,7 @@ async function node(t: TestContext) {
     return join(root, id, file);
   };
   const call = async (id: string, action: string) => {
-    const env = { PATH: `${root}:${process.env.PATH}` };
+    const env = { PATH: `${root}:/usr/bin:/bin` };
     const options = { cwd: bundle(id), env, encoding: 'latin1' } as const;
     const { status, stdout, stderr } = spawnSync(
       join(root, 'launcher'),

@@ -66,7 +66,7 @@ export class Launcher {
     this.#place = place;
   }
 
-  /** Returns the script's path. Call it before the other methods: it drops the records of earlier processes. */
+  /** Returns the script's path. Call it first: it drops the records of earlier processes. */
   async install(): Promise<string> {
     const { scripts, answers, namespace } = this.#place;
     await rm(answers, { recursive: true, force: true });
