@@ -60,7 +60,7 @@ import { openRuntimes } from './runtimes/open.ts';
 import { findShims, type Shim } from './shims/find-shims.ts';
 import { Launcher } from './shims/launcher.ts';
 import { ShimExits } from './shims/shim-exits.ts';
-import { ShimGroups } from './shims/shim-groups.ts';
+import { ShimGroups, type ShimGroupsDeps } from './shims/shim-groups.ts';
 import { endStrayShims } from './shims/stray-shims.ts';
 
 /** Enough for the exit and the restart of every container of a node. */
@@ -118,7 +118,6 @@ interface OpenedDeps extends ContainerdRuntimeDeps, NodeProbe {
   readonly connection: Connection;
   readonly socketPath: string;
   readonly shims: ShimExits;
-  readonly shimGroups: ShimGroups;
   readonly daemon: PrivateContainerd | undefined;
   readonly snapshotter: string;
   readonly platform: Platform;
@@ -144,6 +143,7 @@ export class ContainerdRuntime implements Runtime {
   readonly #logs: LogCollector;
   readonly #forwarders: LogForwarders;
   readonly #containers: ContainerdContainers;
+  readonly #shimGroups: ShimGroups;
   readonly #runc: ProgramFinder<string>;
   readonly #deps: OpenedDeps;
   readonly #listeners = new Set<(event: RuntimeEvent) => void>();
@@ -163,6 +163,7 @@ export class ContainerdRuntime implements Runtime {
     this.#runc = findRunc(searchPath);
     const trialPlace = { folder: scriptsIn(dataRoot), cgroupParent, info };
     this.ociRuntimes = openRuntimes(runtimes, trialPlace, { ...deps, searchPath });
+    this.#shimGroups = openShimGroups(options, { ...deps, runtimes: this.ociRuntimes });
 
     const registries = registrySettings(options.registries);
     this.#client = new RegistryClient(registries);
@@ -206,6 +207,7 @@ export class ContainerdRuntime implements Runtime {
       ...imageDeps,
       users,
       runtimes: this.ociRuntimes,
+      shimGroups: this.#shimGroups,
       imageMounts: new ImageMounts({ snapshotter }, imageDeps),
       logs,
       removedLogs: new RemovedLogs({ ...deps, logs }, signal),
@@ -249,8 +251,7 @@ export class ContainerdRuntime implements Runtime {
       for (const warning of node.warnings) deps.logger.warn(warning);
       await mkdir(mountFolderIn(options.execRoot), { recursive: true, mode: 0o700 });
       const opened = { connection, socketPath, shims, daemon, snapshotter, platform, stopping };
-      const shimGroups = openShimGroups(options, deps);
-      const runtime = new ContainerdRuntime(options, { ...deps, ...node, ...opened, shimGroups });
+      const runtime = new ContainerdRuntime(options, { ...deps, ...node, ...opened });
       await runtime.#start(isWaiting);
       return runtime;
     } catch (error) {
@@ -284,7 +285,7 @@ export class ContainerdRuntime implements Runtime {
       },
     });
     void this.ociRuntimes.look();
-    const installing = this.#deps.shimGroups.prepare();
+    const installing = this.#shimGroups.prepare();
     this.#loops = [installing, copyingLogs, feed.run(signal), this.daemon?.supervise(signal)];
   }
 
@@ -375,7 +376,7 @@ async function ensureDaemon(
 
 function openShimGroups(
   { dataRoot, execRoot }: ContainerdRuntimeOptions,
-  deps: ContainerdRuntimeDeps,
+  deps: Pick<ShimGroupsDeps, 'clock' | 'logger' | 'runtimes'>,
 ): ShimGroups {
   const answers = join(execRoot, 'shim-answers');
   const launcher = new Launcher({ scripts: scriptsIn(dataRoot), answers, namespace });

@@ -2,11 +2,8 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Script } from '#lib/process/script';
 import { sha256Hex } from '#lib/sha256';
-
-const installations = new KeyedMutex();
 
 /**
  * Returns the script's path, which depends on its text. No script is ever changed or removed,
@@ -15,10 +12,8 @@ const installations = new KeyedMutex();
 export async function installScript(folder: string, text: Script): Promise<string> {
   const path = join(folder, `${sha256Hex(text).slice(0, 16)}.sh`);
   if (existsSync(path)) return path;
-  await installations.run(path, async () => {
-    await mkdir(folder, { recursive: true, mode: 0o700 });
-    await writeFile(`${path}.new`, text, { mode: 0o700, flush: true });
-    await rename(`${path}.new`, path);
-  });
+  await mkdir(folder, { recursive: true, mode: 0o700 });
+  await writeFile(`${path}.new`, text, { mode: 0o700, flush: true });
+  await rename(`${path}.new`, path);
   return path;
 }

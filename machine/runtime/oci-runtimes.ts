@@ -31,6 +31,8 @@ export interface OciRuntimes {
   readonly fallbackReason: string;
   /** The result of the last look. It stays the same object until something changes. */
   readonly known: readonly OciRuntime[];
+  /** Whether the last look has not found this runtime's program. */
+  isMissing(name: string): boolean;
   /** Looks for programs that have come, gone or changed, and tries them. Never rejects. */
   look(): Promise<void>;
 }

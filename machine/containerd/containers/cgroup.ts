@@ -95,7 +95,10 @@ async function listFolders(path: string): Promise<readonly string[]> {
   return [...below.flat(), path];
 }
 
-async function processesIn(mounts: CgroupMounts, cgroup: string): Promise<readonly number[]> {
+export async function processesIn(
+  mounts: CgroupMounts,
+  cgroup: string,
+): Promise<readonly number[]> {
   const roots = mounts.all.map((mount) => join(mount, cgroup));
   const folders = (await Promise.all(roots.map(listFolders))).flat();
   const texts = await Promise.all(folders.map((path) => readOrEmpty(join(path, 'cgroup.procs'))));

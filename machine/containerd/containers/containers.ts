@@ -4,11 +4,13 @@
  */
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
+import { within } from '#lib/clock';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { abortable } from '#lib/signal';
 import { hasReadableLog, noLogDriver, unreadableLogText } from '#model/logging/log-driver';
 import { shownAttributes } from '#model/logging/log-origin';
+import { Status } from '#proto/gen/containerd/task-types';
 import type { Mount } from '#proto/gen/containerd/types';
 import { callOptions } from '../../containerd-client/connection.ts';
 import { ignoreFailure } from '../../containerd-client/errors.ts';
@@ -49,8 +51,8 @@ import { ExecRunner } from './exec.ts';
 import { ExitWatcher } from './exit-watcher.ts';
 import { containerInfo } from './info.ts';
 import { InitLayer } from './init-layer.ts';
-import { nameLabel } from './record.ts';
-import { RecordStore } from './record-store.ts';
+import { type ContainerRecord, nameLabel } from './record.ts';
+import { type ObservedContainer, RecordStore } from './record-store.ts';
 import { Starter } from './starter.ts';
 import { Stopper } from './stopper.ts';
 import { storeRunSpec } from './store-run-spec.ts';
@@ -63,6 +65,8 @@ import { updateContainer } from './updater.ts';
 const startsMax = 8;
 /** Limit of concurrent exec commands, such as health checks. */
 const execsMax = 8;
+/** The daemon's start waits this long for work that needs shims, so one that hangs cannot stop it. */
+const shimWaitMsMax = 2_000;
 
 export class ContainerdContainers implements Containers {
   readonly #deps: ContainersDeps;
@@ -117,7 +121,7 @@ export class ContainerdContainers implements Containers {
     );
     this.#ending = new Stopper(options, deps, this.#records, this.#exits);
     // In memory, so that health checks work on a full disk.
-    this.#exec = new ExecRunner(join(options.execRoot, 'exec-output'), deps);
+    this.#exec = new ExecRunner(join(options.execRoot, 'exec-output'), runDeps);
     this.#processes = new ExecProcesses(join(options.execRoot, 'process-pipes'), runDeps, signal);
     this.#roots = new ContainerRoots({
       ...deps,
@@ -164,14 +168,21 @@ export class ContainerdContainers implements Containers {
   }
 
   async inspect(id: string): Promise<ContainerInfo | undefined> {
+    const starting = this.#exits.starting();
     const observed = await this.#records.observe(id);
-    return observed && containerInfo(observed.record, observed.task);
+    return observed && this.#infoOf(observed, starting);
   }
 
   async list(): Promise<readonly ContainerInfo[]> {
-    return (await this.#records.observeAll()).map(({ record, task }) =>
-      containerInfo(record, task),
-    );
+    const starting = this.#exits.starting();
+    return (await this.#records.observeAll()).map((observed) => this.#infoOf(observed, starting));
+  }
+
+  /** A container that waits for its task has not ended. `starting` is from before the observation. */
+  #infoOf({ record, task }: ObservedContainer, starting: ReadonlySet<string>): ContainerInfo {
+    const { id } = record.request;
+    const isStarting = task === undefined && (starting.has(id) || this.#exits.starting().has(id));
+    return containerInfo(record, isStarting ? { status: Status.CREATED, pid: 0 } : task);
   }
 
   damagedUsers(volume: string): readonly string[] {
@@ -310,8 +321,8 @@ export class ContainerdContainers implements Containers {
   }
 
   /** Takes over the processes that an earlier run of this program started in containers. */
-  adoptProcesses(): Promise<void> {
-    return this.#processes.adopt();
+  async adoptProcesses(): Promise<void> {
+    await within(this.#deps.clock, shimWaitMsMax, this.#processes.adopt());
   }
 
   /** Called when containerd reports that a record was deleted. */
@@ -329,7 +340,8 @@ export class ContainerdContainers implements Containers {
    * start of this process and after a broken connection. Logs continue where they stopped.
    */
   async reconcile(): Promise<void> {
-    const [records, tasks] = await Promise.all([this.#records.load(), this.#records.tasks()]);
+    const records = await this.#records.load();
+    await within(this.#deps.clock, shimWaitMsMax, this.#settleExited(records));
     const known = new Set(records.map((record) => record.request.id));
     for (const error of this.#records.damaged) this.#deps.logger.error(explain(error));
     for (const { request, startedAt, exit } of records) {
@@ -338,8 +350,6 @@ export class ContainerdContainers implements Containers {
       if (exit === undefined) {
         await this.#ofOneLog(id, this.#deps.logs.follow(id, log));
         this.#exits.follow(id);
-      } else if (tasks.has(id)) {
-        await this.#settleExited(request);
       }
       // Also that of an ended container, whose last lines may still wait.
       await this.#ofOneLog(id, this.#deps.forwarders.follow(id, log));
@@ -362,11 +372,27 @@ export class ContainerdContainers implements Containers {
     }
   }
 
-  /** Deletes the task if this process crashed after it had recorded the exit. */
-  async #settleExited({ id, log }: ContainerRequest): Promise<void> {
-    await this.#exits.settled(id);
-    await this.#ofOneLog(id, this.#deps.logs.follow(id, log));
-    await this.#exits.settle(id);
+  /**
+   * Deletes the tasks whose exits were recorded before a crash of this process. Never rejects: the
+   * container's removal or next start tries again.
+   */
+  async #settleExited(records: readonly ContainerRecord[]): Promise<void> {
+    const report = (error: unknown): undefined => {
+      this.#deps.logger.warn('cannot delete the task of an ended container', {
+        reason: explain(error),
+      });
+    };
+    const tasks = await this.#records.tasks().catch(report);
+    const settle = async (id: string): Promise<void> => {
+      // The container may have started again while containerd made the list.
+      const record = await this.#records.find(id);
+      if (record?.startedAt === undefined || record.exit === undefined) return;
+      await this.#exits.settled(id);
+      await this.#ofOneLog(id, this.#deps.logs.follow(id, record.request.log));
+      await this.#exits.settle(id);
+    };
+    const ids = records.flatMap(({ request: { id }, exit }) => (exit && tasks?.has(id) ? id : []));
+    await Promise.all(ids.map((id) => settle(id).catch(report)));
   }
 
   async #removeStrayLog(id: string): Promise<void> {

@@ -10,6 +10,7 @@ import { createContainer } from '#proto/gen/containerd/containers';
 import { jsonAny, typeUrls } from '../../containerd-client/values.ts';
 import { instantClock } from '../../runtime/testing/defaults.ts';
 import { withCode } from '../../runtime/testing/runtime-suite.ts';
+import type { OomScoreDeps } from '../processes/oom-score.ts';
 import type { ContainersDeps } from './deps.ts';
 import { ExecRunner } from './exec.ts';
 
@@ -35,7 +36,8 @@ async function exec(answers: Record<string, () => Promise<unknown>>): Promise<un
     },
   };
   const common = { clock: instantClock, random: seededRandom(1), logger: nullLogger };
-  const deps = { ...common, connection: { clients } } as unknown as ContainersDeps;
+  const parts = { connection: { clients }, records: { observe: async () => undefined } };
+  const deps = { ...common, ...parts } as unknown as ContainersDeps & OomScoreDeps;
   try {
     return await new ExecRunner(execFolder, deps).exec('c', ['check'], 1_000);
   } finally {

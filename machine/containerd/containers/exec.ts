@@ -18,6 +18,7 @@ import { jsonAny, textOf, typeUrls } from '../../containerd-client/values.ts';
 import { plainExecContext, plainExecRequest, renderExecProcess } from '../../oci/exec-process.ts';
 import type { OciSpec } from '../../oci/oci.ts';
 import type { ExecResult } from '../../runtime/types.ts';
+import { type OomScoreDeps, passOomScore } from '../processes/oom-score.ts';
 import type { ContainersDeps } from './deps.ts';
 
 /** Docker's limit for the output of a health check. */
@@ -41,9 +42,9 @@ async function readStart(path: string): Promise<string> {
 export class ExecRunner {
   /** The directory for the output of commands. */
   readonly #folder: string;
-  readonly #deps: ContainersDeps;
+  readonly #deps: ContainersDeps & OomScoreDeps;
 
-  constructor(folder: string, deps: ContainersDeps) {
+  constructor(folder: string, deps: ContainersDeps & OomScoreDeps) {
     this.#folder = folder;
     this.#deps = deps;
   }
@@ -92,6 +93,7 @@ export class ExecRunner {
       const ended = ignoreRejection(tasks.wait(ids));
       const starting = tasks.start(ids, { deadlineMs: execStartDeadlineMs });
       const { pid } = await this.#translateErrors(id, starting, true);
+      await passOomScore(id, pid, this.#deps);
       return await this.#awaitEnd(id, execId, pid, ended, timeoutMs);
     } finally {
       // The output is complete only after this call, which fails if the container has ended.

@@ -88,6 +88,11 @@ export class ExitWatcher {
     this.#starting.add(id);
   }
 
+  /** The containers between `beginStart` and `endStart`. They are few. */
+  starting(): ReadonlySet<string> {
+    return new Set(this.#starting);
+  }
+
   /** Call this when the task has been created or could not be created. */
   endStart(id: string): void {
     this.#starting.delete(id);

@@ -37,6 +37,7 @@ import type {
 import type { ContainersDeps } from '../containers/deps.ts';
 import type { RecordStore } from '../containers/record-store.ts';
 import { readDatabase } from '../containers/users.ts';
+import { passOomScore } from './oom-score.ts';
 
 /** Starting a process in a container takes about 70 ms. */
 const startDeadlineMs = 60_000;
@@ -51,7 +52,7 @@ const drainMsMax = 5_000;
 const nullDevice = '/dev/null';
 
 export interface ExecProcessesDeps
-  extends Pick<ContainersDeps, 'info' | 'connection' | 'clock' | 'random' | 'logger'> {
+  extends Pick<ContainersDeps, 'info' | 'connection' | 'clock' | 'random' | 'logger' | 'cgroups'> {
   readonly records: RecordStore;
 }
 
@@ -101,6 +102,7 @@ export class ExecProcesses {
       });
       writer = pipes.stdin === '' ? undefined : new PipeWriter(pipes.stdin, bulkPipes);
       const pid = await this.#launch(ids, pipes, request, spec);
+      await passOomScore(containerId, pid, this.#deps);
       ignoreRejection(pump.ended.then(() => output.end()));
       const exit = this.#exitOf(ids);
       this.#supervise(ids, exit, pump, writer);
@@ -125,7 +127,8 @@ export class ExecProcesses {
    * hang up, the input of other processes ends, and all output is dropped.
    */
   async adopt(): Promise<void> {
-    for (const name of (await unlessMissing(readdir(this.#folder))) ?? []) {
+    const names = (await unlessMissing(readdir(this.#folder))) ?? [];
+    const adoptions = names.map(async (name) => {
       const at = name.lastIndexOf('.');
       const ids = { containerId: name.slice(0, at), execId: name.slice(at + 1) };
       try {
@@ -134,7 +137,8 @@ export class ExecProcesses {
         const fields = { ...ids, reason: explain(error) };
         this.#deps.logger.warn('cannot take over a process in a container', fields);
       }
-    }
+    });
+    await Promise.all(adoptions);
   }
 
   async #adoptOne(ids: Ids): Promise<void> {

@@ -26,7 +26,6 @@ async function node(
     {
       ...{ clock, conditions, cgroupVersion, searchPath: folder },
       binaryOf: async (path, args) => [path, ...args].join(' '),
-      withOomScore: async (binary, score) => `${binary} with ${score}`,
       tryRuntime: async () => {
         kernel.trials++;
         if (kernel.refusal !== '') throw new Error(kernel.refusal);
@@ -44,8 +43,7 @@ test('runtimes: crun is installed while the daemon runs → found, and tried onc
   const { folder, kernel, runtimes, install, choose } = await node(t, 'runc');
   await assert.rejects(choose({ runtime: 'crun' }), /apt-get install crun/);
   await install('crun');
-  const { binary } = await choose({ runtime: 'crun', oomScoreAdj: 300 });
-  assert.equal(binary, `${join(folder, 'crun')} with 300`);
+  assert.equal((await choose({ runtime: 'crun' })).binary, join(folder, 'crun'));
   const { known } = runtimes;
   await runtimes.look();
   assert.equal(runtimes.known, known);
@@ -75,8 +73,10 @@ test('runtimes: no default is set → crun from the first container on, and runc
   await install('crun');
   assert.equal((await choose()).name, 'crun');
   assert.deepEqual([runtimes.defaultName, runtimes.fallbackReason], ['crun', '']);
+  assert.ok(!runtimes.isMissing('crun'));
   await rm(join(folder, 'crun'));
   assert.equal((await choose()).name, 'runc');
+  assert.ok(runtimes.isMissing('crun'));
   assert.equal(runtimes.defaultName, 'runc');
   assert.equal(runtimes.fallbackReason, 'crun is not installed');
   assert.deepEqual(conditions.all, []);
@@ -126,4 +126,19 @@ test('runtimes: a container that could differ under crun → runc, unless crun i
     assert.equal((await named.choose(changes)).name, 'crun');
   }
   assert.equal((await automatic.choose({ seccompProfile: 'unconfined' })).name, 'crun');
+});
+
+test('runtimes: a script in place of a program, or none → a script', async (t) => {
+  const { folder, runtimes, install } = await node(t, '');
+  assert.deepEqual(
+    [await runtimes.isScript('runc'), await runtimes.isScript('crun')],
+    [true, true],
+  );
+  await install('runc');
+  await writeFile(join(folder, 'crun'), '#!/bin/sh\n', { mode: 0o755 });
+  await runtimes.look();
+  assert.deepEqual(
+    [await runtimes.isScript('runc'), await runtimes.isScript('crun')],
+    [false, true],
+  );
 });

@@ -4,8 +4,9 @@
  * the default, it is crun while that works, and otherwise runc.
  */
 
-import { existsSync, statSync } from 'node:fs';
+import { createReadStream, existsSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
@@ -40,8 +41,6 @@ export interface NodeRuntimesDeps {
   readonly cgroupVersion: 1 | 2;
   /** Returns the program that containerd runs, which adds the arguments. */
   binaryOf(path: string, args: readonly string[]): Promise<string>;
-  /** Returns a program that runs `binary`, and gives commands of `exec` this OOM score. */
-  withOomScore(binary: string, score: number): Promise<string>;
   tryRuntime(name: string, binary: string): Promise<TrialResult>;
 }
 
@@ -93,6 +92,9 @@ export class NodeRuntimes implements OciRuntimes {
   readonly #wantedName: string;
   readonly #deps: NodeRuntimesDeps;
   readonly #candidates: readonly Candidate[];
+  readonly #folders: readonly string[];
+  /** By what containerd runs. */
+  readonly #scriptFinders = new Map<string, ProgramFinder<boolean>>();
   #known: readonly OciRuntime[];
   #fallbackReason = '';
   #hasLooked = false;
@@ -104,6 +106,7 @@ export class NodeRuntimes implements OciRuntimes {
     const hasCrun = configured.some(({ name }) => name === 'crun');
     const found: ConfiguredRuntime[] = hasCrun ? [] : [{ name: 'crun', path: 'crun', args: [] }];
     const folders = deps.searchPath.split(delimiter).filter((folder) => folder.startsWith('/'));
+    this.#folders = folders;
     let version = 0;
     this.#candidates = [...found, ...configured].map((one) => {
       const paths = one.path.includes('/') ? [one.path] : folders.map((at) => join(at, one.path));
@@ -126,6 +129,11 @@ export class NodeRuntimes implements OciRuntimes {
     return this.#fallbackReason;
   }
 
+  isMissing(name: string): boolean {
+    const isSought = this.#hasLooked && this.#candidates.some((one) => one.name === name);
+    return isSought && !this.#known.some((one) => one.name === name && one.binary !== '');
+  }
+
   look(): Promise<void> {
     this.#looking ??= this.#look().finally(() => {
       this.#looking = undefined;
@@ -140,15 +148,6 @@ export class NodeRuntimes implements OciRuntimes {
 
   /** Errors: failed_precondition. */
   async choose(request: ContainerRequest, isModule: boolean): Promise<OciRuntime> {
-    const chosen = await this.#choose(request, isModule);
-    return { ...chosen, binary: await this.#programOf(chosen, request.oomScoreAdj) };
-  }
-
-  async #programOf({ name, binary }: Pick<OciRuntime, 'name' | 'binary'>, oomScore: number) {
-    return name === fastRuntime ? this.#deps.withOomScore(binary, oomScore) : binary;
-  }
-
-  async #choose(request: ContainerRequest, isModule: boolean): Promise<OciRuntime> {
     let { runtime: name = '' } = request;
     if (name === '' && this.#wantedName === '') {
       if (!isModule && isSafeOnlyWithRunc(request)) name = plainRuntime;
@@ -162,6 +161,20 @@ export class NodeRuntimes implements OciRuntimes {
     const what = isModule ? 'WebAssembly' : `the runtime ${name || this.defaultName}`;
     const message = `container ${request.name} needs ${what}, which is not available on this node`;
     throw new ShoalError('failed_precondition', `${message}: ${chosen}`);
+  }
+
+  /** Whether containerd runs a script for this runtime. True if its program is not found. */
+  async isScript(name: string): Promise<boolean> {
+    const binary = this.#known.find((one) => one.name === name)?.binary;
+    if (binary === undefined) return true;
+    const finder = this.#scriptFinders.getOrInsertComputed(binary, () => {
+      const paths = binary === '' ? this.#folders.map((at) => join(at, name)) : [binary];
+      return new ProgramFinder(
+        paths,
+        async (path) => (await text(createReadStream(path, { end: 1 }))) === '#!',
+      );
+    });
+    return (await finder.find()) ?? true;
   }
 
   /** Waits for the first trial, and notices at once if crun was removed. */
@@ -223,8 +236,7 @@ export class NodeRuntimes implements OciRuntimes {
   async #try({ name, args }: Candidate, path: string, stamp: string, last?: Trial): Promise<Trial> {
     const { clock, binaryOf, tryRuntime } = this.#deps;
     const binary = await binaryOf(path, args);
-    const program = await this.#programOf({ name, binary }, 0);
-    const result = await tryRuntime(name, program).catch(failedTrial);
+    const result = await tryRuntime(name, binary).catch(failedTrial);
     const pauseMs = last === undefined ? retryMsMin : Math.min(2 * last.pauseMs, retryMsMax);
     return { ...result, stamp, binary, pauseMs, retryAtMs: clock.monotonic() + pauseMs };
   }

@@ -14,18 +14,6 @@ function scriptOf(folder: string, words: readonly string[]): Promise<string> {
   return installScript(folder, sh`#!/bin/sh\nexec ${words.map(quote).join(' ')} "$@"\n`);
 }
 
-/**
- * Before 1.31, crun leaves a command of `exec` the shim's protection from the OOM killer. The kernel
- * would then kill the container's main process, or other containers, for that command's memory.
- */
-function scoringScriptOf(folder: string, binary: string, score: number): Promise<string> {
-  const text = sh`#!/bin/sh
-case " $* " in *' exec '*) echo ${score} >/proc/self/oom_score_adj ;; esac
-exec ${quote(binary)} "$@"
-`;
-  return installScript(folder, text);
-}
-
 interface OpenDeps extends Pick<NodeRuntimesDeps, 'clock' | 'conditions' | 'searchPath'> {
   readonly random: Random;
   readonly cgroups: CgroupMounts;
@@ -41,7 +29,6 @@ export function openRuntimes(
     ...deps,
     cgroupVersion: deps.cgroups.version,
     binaryOf: async (path, args) => (args.length === 0 ? path : scriptOf(folder, [path, ...args])),
-    withOomScore: (binary, score) => scoringScriptOf(folder, binary, score),
     tryRuntime: async (name, binary) => {
       const id = `trial-${Buffer.from(deps.random.bytes(8)).toString('hex')}`;
       try {

@@ -21,7 +21,7 @@ function node(step: (id: string) => Promise<unknown> = async () => {}) {
   const clock = new FakeClock();
   const shims: ModelShim[] = [];
   const links = new Map<string, ModelShim | undefined>();
-  const disk = { isFull: false };
+  const disk = { isFull: false, isRuntimeScript: false };
   const addShim = (): ModelShim => {
     const shim = { containers: new Map(), hasExited: false, isOutdated: false };
     shims.push(shim);
@@ -31,6 +31,7 @@ function node(step: (id: string) => Promise<unknown> = async () => {}) {
     ...{ clock, logger: nullLogger, parentOf: (pid) => pid },
     runsInstalledProgram: (pid) =>
       shims[pid - 1]?.hasExited === false && !shims[pid - 1]?.isOutdated,
+    runtimes: { isScript: async () => disk.isRuntimeScript },
     launcher: {
       install: async () => (disk.isFull ? assert.fail('no space') : '/launcher'),
       recording: async (id, create) => {
@@ -114,6 +115,13 @@ test('shim groups: the launcher cannot be installed → own shims, until it can'
   disk.isFull = false;
   for (const id of ['c', 'd']) await start(id, single(id));
   assert.equal(live().length, 3);
+});
+
+test('shim groups: the runtime is a script → own shims', async () => {
+  const { disk, live, start } = node();
+  disk.isRuntimeScript = true;
+  for (const id of ['a', 'b']) await start(id, single(id));
+  assert.equal(live().length, 2);
 });
 
 /** Scales a service, and replaces some of its replicas, all at once. */

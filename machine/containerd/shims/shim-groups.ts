@@ -8,6 +8,7 @@ import type { Logger } from '#lib/log';
 import type { Script } from '#lib/process/script';
 import { isNativeRuntime, plainRuntime } from '#model/service/runtimes';
 import type { ContainerRequest, Replica } from '../../runtime/types.ts';
+import type { NodeRuntimes } from '../runtimes/node-runtimes.ts';
 import { chooseGroup, type Group, sharingReplica } from './grouping.ts';
 import type { Launcher } from './launcher.ts';
 
@@ -32,6 +33,7 @@ export interface ShimGroupsDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly launcher: Pick<Launcher, 'install' | 'recording' | 'repeating'>;
+  readonly runtimes: Pick<NodeRuntimes, 'isScript'>;
   parentOf(pid: number): number;
   runsInstalledProgram(pid: number): boolean;
 }
@@ -68,7 +70,9 @@ export class ShimGroups {
     // The launcher knows only where runc and crun keep their state.
     const path = isNativeRuntime(runtime) ? await this.prepare() : '';
     const replica = path === '' ? undefined : sharingReplica(request, runtime);
-    if (replica === undefined) return create(path);
+    // A shim outlives its working directory. A shell then prints a warning into the runtime's output,
+    // and a restarting containerd takes the container for dead.
+    if (replica === undefined || (await this.#deps.runtimes.isScript(runtime))) return create(path);
     for (;;) {
       const choice = chooseGroup(this.#groups, replica);
       if (choice === 'wait') await this.#changed.promise;

@@ -26,5 +26,6 @@ export const plainOciRuntimes: OciRuntimes = {
   known: [
     { name: 'runc', path: 'runc', binary: '', isDefault: true, problem: '', runsWasm: false },
   ],
+  isMissing: () => false,
   look: () => Promise.resolve(),
 };

@@ -91,7 +91,11 @@ async function seenByExec(docker: Docker, runtime: string): Promise<string[]> {
     '--detach --oom-score-adj 300 --ulimit nofile=100:200 --cpu-quota 50000 --memory 64m';
   const id = (await run(docker, runtime, flags, 'sleep', '1d')).stdout.trim();
   // A check that takes too long is killed by its process group.
-  const script = `${identity}; ${limits}; [ "$(cut -d ' ' -f 5 /proc/$$/stat)" = $$ ] && echo leader`;
+  // The command gets its OOM score a moment after its start, and so must a child from before that.
+  const scored = `(cd /proc; for _ in $(seq 600); do
+    cmp -s 1/oom_score_adj self/oom_score_adj && break; sleep 0.1
+  done; cat self/oom_score_adj)`;
+  const script = `${scored}; ${identity}; ${limits}; [ "$(cut -d ' ' -f 5 /proc/$$/stat)" = $$ ] && echo leader`;
   const seen: string[] = [];
   try {
     for (const user of ['0', '1000:1001']) {

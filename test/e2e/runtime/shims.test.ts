@@ -4,10 +4,12 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
+import { nullLogger } from '#lib/log';
 import { identify, parentOf } from '#lib/process-identity';
 import type { ContainerdRuntime } from '#machine/containerd/containerd';
 import { findShimProcesses } from '#machine/containerd/shims/find-shims';
 import { callTtrpc } from '#machine/containerd/shims/ttrpc';
+import { plainExecRequest } from '#machine/oci/exec-process';
 import { ownId, readLogs, requestOf } from '#machine/runtime/testing/runtime-suite';
 import type { ContainerRequest } from '#machine/runtime/types';
 import { expectedRuntime, runtimesCommand } from '../support/runtimes.ts';
@@ -50,6 +52,7 @@ function startDatabase(stack: string): Promise<Started> {
 
 async function assertWorks({ id, pid }: Started): Promise<void> {
   assert.equal((await runtime.containers.inspect(id))?.pid, pid, id);
+  assert.ok((await runtime.containers.processIds(id)).includes(pid));
   assert.deepEqual(await runtime.containers.exec(id, ['echo', 'hi'], 60_000), {
     code: 0,
     output: 'hi\n',
@@ -177,6 +180,31 @@ async function lostShim(): Promise<void> {
   await assertWorks(staying);
 }
 
+async function restartBesideHangingShim(): Promise<void> {
+  const [hung, other] = [await start('shop.a.1'), await start('blog.a.1')];
+  const request = { ...plainExecRequest, command: ['sleep', '1000'] };
+  await runtime.containers.startProcess(hung.id, {
+    ...request,
+    streams: { stdin: false, stdout: true, stderr: true },
+  });
+  await runtime.close();
+  process.kill(hung.shim, 'SIGSTOP');
+  try {
+    // A question to the shim would end with a warning, at its deadline.
+    const warnings: string[] = [];
+    const logger = { ...nullLogger, warn: (message: string) => void warnings.push(message) };
+    runtime = await fixture.open({}, logger);
+    assert.deepEqual(
+      warnings.filter((message) => message.includes('take over')),
+      [],
+    );
+    await assertWorks(other);
+  } finally {
+    process.kill(hung.shim, 'SIGCONT');
+  }
+  await assertWorks(hung);
+}
+
 describe('shared shims', { skip: skipReason() ?? false }, () => {
   before(async () => {
     fixture = await createFixture();
@@ -195,6 +223,7 @@ describe('shared shims', { skip: skipReason() ?? false }, () => {
   it('tasks of a stack without data → one shim, which outlives its first container', sharing);
   it('a shim is killed → its group ends, and the service keeps replicas', killedShim);
   it('containerd has lost a shim → the next daemon ends it, and no other', lostShim);
+  it('a shim hangs → the next daemon starts without its answers', restartBesideHangingShim);
   it('creations hang → other tasks start, and answer their checks', hangingCreations);
   it(
     'containerd is killed and upgraded → containers run on, and exit codes are kept',

@@ -8,7 +8,7 @@ import { mkdtemp, readdir, rm, rmdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '#lib/clock';
-import { stderrLogger } from '#lib/log';
+import { type Logger, stderrLogger } from '#lib/log';
 import { systemRandom } from '#lib/random';
 import { ContainerdRuntime, type ContainerdRuntimeOptions } from '#machine/containerd/containerd';
 import { waitFor } from '../support/wait.ts';
@@ -54,7 +54,7 @@ async function removeCgroups(): Promise<void> {
 export interface Fixture {
   readonly folder: string;
   /** Opens another runtime on the same folders, as after a restart of the daemon. */
-  open(changes?: Partial<ContainerdRuntimeOptions>): Promise<ContainerdRuntime>;
+  open(changes?: Partial<ContainerdRuntimeOptions>, logger?: Logger): Promise<ContainerdRuntime>;
   /** Removes remaining containers, stops containerd and deletes the folder. */
   close(): Promise<void>;
 }
@@ -68,8 +68,8 @@ export async function createFixture(): Promise<Fixture> {
     runtimes: { configured: [], defaultName: process.env.SHOAL_LAB_RUNTIME ?? '' },
   };
   const opened: ContainerdRuntime[] = [];
-  const open = async (changes = {}): Promise<ContainerdRuntime> => {
-    const runtime = await ContainerdRuntime.open({ ...options, ...changes }, deps);
+  const open = async (changes = {}, logger = deps.logger): Promise<ContainerdRuntime> => {
+    const runtime = await ContainerdRuntime.open({ ...options, ...changes }, { ...deps, logger });
     opened.push(runtime);
     return runtime;
   };

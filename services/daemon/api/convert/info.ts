@@ -23,12 +23,17 @@ export interface RuntimeVersions {
   readonly runc: string;
 }
 
+interface ContainerCounts extends Readonly<Record<'running' | 'paused' | 'stopped', number>> {
+  /** Those other than runc that the containers were created with. */
+  readonly runtimes: ReadonlySet<string>;
+}
+
 /** Information from the container runtime. Parts that did not arrive in time are undefined. */
 export interface RuntimeInfo {
   readonly features: RuntimeFeatures;
-  readonly ociRuntimes: Pick<OciRuntimes, 'known' | 'defaultName' | 'fallbackReason'>;
+  readonly ociRuntimes: Omit<OciRuntimes, 'look'>;
   readonly versions: RuntimeVersions | undefined;
-  readonly containers: { running: number; paused: number; stopped: number } | undefined;
+  readonly containers: ContainerCounts | undefined;
   readonly images: number | undefined;
   readonly damagedImages: readonly DamagedImage[];
 }
@@ -55,6 +60,15 @@ function runtimeWarnings({ ociRuntimes: { fallbackReason } }: RuntimeInfo): Code
   return fallbackReason === '' ? [] : [{ code: slowRuntimeCode, subject: '', message }];
 }
 
+function missingRuntimes({ containers, ociRuntimes }: RuntimeInfo): string[] {
+  const missing = [...(containers?.runtimes ?? [])].filter((name) => ociRuntimes.isMissing(name));
+  return missing.map(
+    (name) =>
+      `WARNING: containers need the runtime ${name}, which is missing: ` +
+      'they cannot run commands, start or be removed until you install it again',
+  );
+}
+
 function warningsOf(machine: EngineInfo, runtime: RuntimeInfo): readonly string[] | null {
   const noAnswer =
     runtime.containers === undefined || runtime.images === undefined
@@ -72,6 +86,7 @@ function warningsOf(machine: EngineInfo, runtime: RuntimeInfo): readonly string[
     ...machine.warnings,
     ...runtime.features.warnings,
     ...broken,
+    ...missingRuntimes(runtime),
     ...runtimeWarnings(runtime).map(({ message }) => `WARNING: ${message}`),
     ...damaged,
     ...noAnswer,

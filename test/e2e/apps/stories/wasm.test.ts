@@ -156,6 +156,23 @@ describe('runtimes', { skip }, () => {
     });
   }
 
+  test('crun is removed under a container → info says so, the daemon starts, and runc takes over', async () => {
+    const m1 = (line: string): Promise<string> => lab.mustDocker('m1', ...line.split(' '));
+    await m1('run -d --name orphan --stop-timeout 0 busybox sleep 1d');
+    const pid = (await m1('inspect -f {{.State.Pid}} orphan')).trim();
+    await lab.mustExec('m1', 'mv', '/usr/bin/crun', '/usr/bin/crun.away');
+    await lab.mustExec('m1', 'sh', '-c', `kill -KILL ${pid}`);
+    await m1('wait orphan');
+    await lab.lab('kill', 'm1');
+    await lab.lab('start', 'm1');
+    await shown('info', /need the runtime crun, which is missing/);
+    await shown('info', /Default Runtime: runc[\s\S]*because crun is not installed/);
+    await m1('run --rm busybox true');
+    await lab.mustExec('m1', 'mv', '/usr/bin/crun.away', '/usr/bin/crun');
+    await m1('rm orphan');
+    await shown('info', /Default Runtime: crun/);
+  });
+
   test('users, mounts, devices and system calls → the same under runc and crun', () =>
     assertSameUnderBothRuntimes((...args) => lab.docker('w1', ...args)));
 

@@ -42,8 +42,9 @@ async function askRuntime<T>(
 }
 
 async function countContainers({ backend }: RouteDeps) {
-  const counts = { running: 0, paused: 0, stopped: 0 };
-  for (const { state } of await backend.containers.list()) {
+  const counts = { running: 0, paused: 0, stopped: 0, runtimes: new Set<string>() };
+  for (const { state, runtime } of await backend.containers.list()) {
+    if (runtime !== undefined) counts.runtimes.add(runtime);
     if (state === 'running') counts.running++;
     else if (state === 'paused') counts.paused++;
     else counts.stopped++;
