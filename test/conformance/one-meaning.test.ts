@@ -91,7 +91,7 @@ function byService({ service, limits = {} }: Case, network = ''): object {
 }
 
 /**
- * The request without fields that always differ: name, namespace, mounts and labels of the swarm.
+ * The request without fields that always differ: name, namespace, mounts, and the swarm's parts.
  */
 function plain(request: object): object {
   const {
@@ -100,6 +100,7 @@ function plain(request: object): object {
     netnsPath: ___,
     mounts: ____,
     isRestartable: _____,
+    replica: ______,
     ...rest
   } = request as Record<string, unknown>;
   const labels = Object.entries((rest.labels ?? {}) as object).filter(

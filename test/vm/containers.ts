@@ -24,6 +24,13 @@ async function deniedMount(lab: VmLab): Promise<void> {
   await lab.mustDocker('w1', ...flags, '--security-opt', 'apparmor=unconfined', ...mount);
 }
 
+/** crun would stack the profile on its own. */
+async function withoutNewPrivileges(lab: VmLab): Promise<void> {
+  const flags = [...run, '--rm', '--security-opt', 'no-new-privileges'];
+  const profile = await lab.mustDocker('w1', ...flags, 'busybox', 'cat', '/proc/self/attr/current');
+  assert.equal(profile, 'docker-default (enforce)');
+}
+
 async function stopSignal(lab: VmLab): Promise<void> {
   await lab.mustDocker('w1', ...run, '--detach', '--name', 'stopped', 'whoami:1');
   await eventually('the server has started', async () =>
@@ -110,6 +117,7 @@ export function containers(lab: VmLab): void {
     assertSameUnderBothRuntimes((...args) => lab.docker('w1', ...args)));
   test('AppArmor: a task and its exec → confined', () => assertConfined(lab, 'web'));
   test('AppArmor: a mount with SYS_ADMIN → denied, unless unconfined', () => deniedMount(lab));
+  test('AppArmor: no new privileges → the same profile', () => withoutNewPrivileges(lab));
   test('AppArmor: docker stop → the signal arrives', () => stopSignal(lab));
   test('memory: a container above its limit → killed, and marked so', () => limitOfContainer(lab));
   test('memory: a task above its limit → fails with the reason, alone', () => limitOfTask(lab));

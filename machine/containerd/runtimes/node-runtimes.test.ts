@@ -24,7 +24,7 @@ async function node(
   const runtimes = new NodeRuntimes(
     { configured, defaultName },
     {
-      ...{ clock, conditions, cgroupVersion, searchPath: folder },
+      ...{ clock, conditions, cgroupVersion, hasAppArmor: true, searchPath: folder },
       binaryOf: async (path, args) => [path, ...args].join(' '),
       tryRuntime: async () => {
         kernel.trials++;
@@ -117,6 +117,7 @@ test('runtimes: a container that could differ under crun → runc, unless crun i
   await Promise.all([automatic.install('crun'), named.install('crun')]);
   const cases: Partial<ContainerRequest>[] = [
     { seccompProfile: '{}' },
+    { noNewPrivileges: true },
     { cdiDevices: ['example.com/gpu=0'] },
     { annotations: { 'run.oci.handler': 'wasm' } },
   ];

@@ -39,6 +39,7 @@ export interface NodeRuntimesDeps {
   readonly conditions?: Pick<NodeConditions, 'set' | 'expect'> | undefined;
   readonly searchPath: string;
   readonly cgroupVersion: 1 | 2;
+  readonly hasAppArmor: boolean;
   /** Returns the program that containerd runs, which adds the arguments. */
   binaryOf(path: string, args: readonly string[]): Promise<string>;
   tryRuntime(name: string, binary: string): Promise<TrialResult>;
@@ -80,11 +81,12 @@ function librariesStamp(): number {
 /**
  * Whether crun could treat the container differently from runc. Only runc answers ENOSYS to calls
  * that a user's profile does not know, vendors write their hooks for it, and crun acts on annotations.
+ * Without new privileges, crun stacks the container's AppArmor profile on its own.
  */
-function isSafeOnlyWithRunc(request: ContainerRequest): boolean {
+function isSafeOnlyWithRunc(request: ContainerRequest, hasAppArmor: boolean): boolean {
   const { seccompProfile, gpus = [], cdiDevices = [], annotations = {} } = request;
   const extras = gpus.length + cdiDevices.length + Object.keys(annotations).length;
-  return isOwnProfile(seccompProfile) || extras > 0;
+  return isOwnProfile(seccompProfile) || extras > 0 || (hasAppArmor && request.noNewPrivileges);
 }
 
 export class NodeRuntimes implements OciRuntimes {
@@ -150,7 +152,7 @@ export class NodeRuntimes implements OciRuntimes {
   async choose(request: ContainerRequest, isModule: boolean): Promise<OciRuntime> {
     let { runtime: name = '' } = request;
     if (name === '' && this.#wantedName === '') {
-      if (!isModule && isSafeOnlyWithRunc(request)) name = plainRuntime;
+      if (!isModule && isSafeOnlyWithRunc(request, this.#deps.hasAppArmor)) name = plainRuntime;
       else await this.#confirmDefault();
     }
     const known = chooseRuntime(this.#known, name, isModule);

@@ -28,6 +28,7 @@ export function openRuntimes(
   return new NodeRuntimes(settings, {
     ...deps,
     cgroupVersion: deps.cgroups.version,
+    hasAppArmor: place.info.appArmorProfile !== undefined,
     binaryOf: async (path, args) => (args.length === 0 ? path : scriptOf(folder, [path, ...args])),
     tryRuntime: async (name, binary) => {
       const id = `trial-${Buffer.from(deps.random.bytes(8)).toString('hex')}`;

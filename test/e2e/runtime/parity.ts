@@ -37,7 +37,7 @@ const cases: Readonly<Record<string, readonly [flags: string, script: string]>> 
   ],
   'a user and a directory': [
     '--user 1000:1001 --group-add 7 --workdir /new/folder --ulimit nofile=100:200 --init ' +
-      '--oom-score-adj 300 --security-opt no-new-privileges --sysctl net.core.somaxconn=77',
+      '--oom-score-adj 300 --sysctl net.core.somaxconn=77',
     `${identity}; stat -c "%A %u" .; cat /proc/sys/net/core/somaxconn; echo out >/dev/stdout`,
   ],
   limits: [
