@@ -215,7 +215,8 @@ export class ContainerdRuntime implements Runtime {
       originOf,
       emit: (event: RuntimeEvent) => this.emit(event),
     };
-    const places = { snapshotter, cgroupParent, execRoot };
+    const bundles = deps.daemon && join(deps.daemon.paths.bundles, namespace);
+    const places = { snapshotter, cgroupParent, execRoot, bundles };
     this.#containers = new ContainerdContainers(places, containersDeps, signal);
     this.containers = this.#containers;
   }

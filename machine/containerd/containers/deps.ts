@@ -23,6 +23,8 @@ export interface ContainersOptions {
   readonly cgroupParent: string;
   /** In memory. For the output and pipes of processes, and for mount points. */
   readonly execRoot: string;
+  /** Where the private containerd keeps the bundles of tasks; undefined for another containerd. */
+  readonly bundles: string | undefined;
 }
 
 export interface ContainersDeps extends Omit<LoadDeps, 'snapshotter'> {

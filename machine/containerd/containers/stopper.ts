@@ -1,13 +1,14 @@
 /** Sends signals to containers, stops them with a grace period, and removes them. */
 
 import { within } from '#lib/clock';
-import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
+import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import { sigkill, signalNumber } from '#model/kernel/signals';
 import { hasReadableLog } from '#model/logging/log-driver';
 import { Status } from '#proto/gen/containerd/task-types';
 import { callOptions } from '../../containerd-client/connection.ts';
 import type { ExitStatus } from '../../runtime/types.ts';
+import { removeStrayBundle } from '../shims/stray-bundles.ts';
 import { killCgroup, signalMember } from './cgroup.ts';
 import type { ContainersDeps, ContainersOptions } from './deps.ts';
 import type { ExitWatcher } from './exit-watcher.ts';
@@ -95,6 +96,7 @@ export class Stopper {
     // Another client or an interrupted start or removal may have left a task, even one that runs.
     if (record !== undefined) await killCgroup(cgroups, record.cgroupsPath, clock);
     await this.#exits.deleteTask(id);
+    if (record !== undefined) await this.#removeBundle(id);
     if (record?.images !== undefined) await imageMounts.remove(record.images);
     const isKept = keptLogMs > 0 && mayBeRead(record);
     await logs.retire(id);
@@ -110,6 +112,18 @@ export class Stopper {
     this.#exits.forget(id);
     if (record === undefined) return;
     this.#deps.emit({ kind: 'remove', id, info: containerInfo(record, undefined) });
+  }
+
+  /** A failure only leaves some files in memory. */
+  async #removeBundle(id: string): Promise<void> {
+    const { bundles } = this.#options;
+    if (bundles === undefined) return;
+    await removeStrayBundle(bundles, id).catch((error: unknown) => {
+      this.#deps.logger.warn('cannot remove the bundle of a container', {
+        id,
+        reason: explain(error),
+      });
+    });
   }
 
   /** Sends it directly if possible: containerd would start runc for this one system call. */

@@ -10,6 +10,8 @@ export interface DaemonPaths {
   readonly configFile: string;
   readonly root: string;
   readonly state: string;
+  /** Has a directory for each namespace. */
+  readonly bundles: string;
   readonly socket: string;
   readonly pidFile: string;
   /** Links to programs, first in containerd's PATH. */
@@ -36,6 +38,7 @@ export function daemonPaths(dataRoot: string, execRoot: string): DaemonPaths {
     configFile: join(exec, 'config.toml'),
     root: join(data, 'root'),
     state: join(exec, 'state'),
+    bundles: join(exec, 'state', 'io.containerd.runtime.v2.task'),
     socket,
     pidFile: join(exec, 'containerd.pid'),
     programs: join(exec, 'bin'),

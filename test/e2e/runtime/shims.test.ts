@@ -1,8 +1,16 @@
 /** Tasks that share shims: what a dead or hanging shim takes with it, and what outlives containerd. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { identify, parentOf } from '#lib/process-identity';
@@ -180,6 +188,18 @@ async function lostShim(): Promise<void> {
   await assertWorks(staying);
 }
 
+async function leftBundles(): Promise<void> {
+  const { id, shim } = await start('shop.a.1');
+  const bundle = readlinkSync(`/proc/${shim}/cwd`);
+  await runtime.containers.stop(id, 60_000);
+  await until('containerd has removed the bundle', () => readdirSync(dirname(bundle)).length === 0);
+  for (const name of [id, `.${id}`]) {
+    mkdirSync(join(dirname(bundle), name, 'rootfs', 'etc'), { recursive: true });
+  }
+  await runtime.containers.remove(id);
+  assert.deepEqual(readdirSync(dirname(bundle)), []);
+}
+
 async function restartBesideHangingShim(): Promise<void> {
   const [hung, other] = [await start('shop.a.1'), await start('blog.a.1')];
   const request = { ...plainExecRequest, command: ['sleep', '1000'] };
@@ -224,6 +244,7 @@ describe('shared shims', { skip: skipReason() ?? false }, () => {
   it('a shim is killed → its group ends, and the service keeps replicas', killedShim);
   it('containerd has lost a shim → the next daemon ends it, and no other', lostShim);
   it('a shim hangs → the next daemon starts without its answers', restartBesideHangingShim);
+  it('containerd has left parts of a bundle → they go with the container', leftBundles);
   it('creations hang → other tasks start, and answer their checks', hangingCreations);
   it(
     'containerd is killed and upgraded → containers run on, and exit codes are kept',
