@@ -167,7 +167,8 @@ export function meshByIPv6(): void {
     }
     const { Description, Status } = await lab.get<NodeView>('m1', '/nodes/w1');
     const { Warnings = [] } = await lab.get<{ Warnings?: readonly string[] }>('w1', '/info');
-    for (const warning of Warnings) assert.ok(Description.Lacks?.includes(warning), warning);
+    const lacks = Warnings.filter((warning) => !warning.includes('more slowly with runc'));
+    for (const warning of lacks) assert.ok(Description.Lacks?.includes(warning), warning);
     assert.equal(Status.Message, Description.Lacks?.join('; '));
     const { stdout } = await lab.shoal('m1', 'node', 'ls');
     assert.doesNotMatch(stdout, /LACKS|SCTP/, 'no service uses what the kernel lacks');

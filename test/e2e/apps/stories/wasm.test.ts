@@ -1,6 +1,6 @@
 /** Runtimes and WebAssembly in a swarm in which m1 lacks WasmEdge. */
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { assertSameUnderBothRuntimes } from '../../runtime/parity.ts';
@@ -15,6 +15,7 @@ const skip =
   'needs Debian 13 and cgroup v2';
 const lab = new Lab();
 const folder = join(lab.directory, 'example');
+const programs = mkdtempSync(join(lab.directory, 'bin-'));
 const job = '--mode replicated-job --restart-condition none';
 
 const shoal = (line: string, ...args: string[]) => lab.shoal('m1', ...line.split(' '), ...args);
@@ -62,7 +63,6 @@ describe('runtimes', { skip }, () => {
   before(async () => {
     lab.environment.SHOALD_ARGS = registryFlags;
     // A crun of the machine must not hide that of the hosts.
-    const programs = mkdtempSync(join(lab.directory, 'bin-'));
     symlinkSync('/bin/false', join(programs, 'crun'));
     lab.environment.PATH = `${programs}:${process.env.PATH}`;
     await lab.up('--managers', '1', '--workers', '1');
@@ -160,6 +160,7 @@ describe('runtimes', { skip }, () => {
     const m1 = (line: string): Promise<string> => lab.mustDocker('m1', ...line.split(' '));
     await m1('run -d --name orphan --stop-timeout 0 busybox sleep 1d');
     const pid = (await m1('inspect -f {{.State.Pid}} orphan')).trim();
+    rmSync(join(programs, 'crun'));
     await lab.mustExec('m1', 'mv', '/usr/bin/crun', '/usr/bin/crun.away');
     await lab.mustExec('m1', 'sh', '-c', `kill -KILL ${pid}`);
     await m1('wait orphan');
