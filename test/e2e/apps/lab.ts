@@ -33,6 +33,8 @@ export function exampleCommand(name: string, word: string): string {
 export class AppsLab extends EdgeLab {
   /** The root of the routes' certificates, once `trustRoutes` has run. */
   readonly rootFile = join(this.directory, 'root.pem');
+  /** What containers from before an upgrade may still run. */
+  protected readonly formerRuntime: string = '';
 
   constructor(workers: number, managers = 1) {
     super(managers, workers);
@@ -42,7 +44,7 @@ export class AppsLab extends EdgeLab {
   override async down(): Promise<void> {
     try {
       for (const { host, state } of await this.status()) {
-        if (state === 'running') await assertDefaultRuntime(this, host);
+        if (state === 'running') await assertDefaultRuntime(this, host, this.formerRuntime);
       }
     } finally {
       await super.down();

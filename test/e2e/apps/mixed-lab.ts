@@ -18,6 +18,7 @@ const hasCommit = (await run('git', ['-C', root, 'cat-file', '-e', commit])).cod
 export const skip = !hasCommit && `the git history lacks ${commit}, the commit of ${release}`;
 
 export class MixedLab extends AppsLab {
+  protected override readonly formerRuntime = 'runc';
   readonly #builds = new Map<string, Build>();
   readonly #releases: readonly [Version, ...Version[]];
   /** The directory of the programs of each release. */

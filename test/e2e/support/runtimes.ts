@@ -25,9 +25,13 @@ export function runtimesCommand(id = '*'): string[] {
   return ['sh', '-c', script];
 }
 
-/** Asserts that the host has chosen the expected runtime, and runs all its containers with it. */
-export async function assertDefaultRuntime(lab: Lab, host: string): Promise<void> {
+/** Asserts that the host has chosen the expected runtime, and runs its containers with it or with `former`. */
+export async function assertDefaultRuntime(lab: Lab, host: string, former = ''): Promise<void> {
   const { DefaultRuntime } = await lab.get<{ DefaultRuntime: string }>(host, '/info');
   const ran = (await lab.mustExec(host, ...runtimesCommand())).match(/\w+/g) ?? [];
-  assert.deepEqual([...new Set([DefaultRuntime, ...ran])], [expectedRuntime()], host);
+  assert.deepEqual(
+    [...new Set([DefaultRuntime, ...ran.filter((name) => name !== former)])],
+    [expectedRuntime()],
+    host,
+  );
 }
