@@ -167,6 +167,7 @@ async function testUpgrade(): Promise<void> {
   for (const each of ids) await lab.mustDocker('w1', 'exec', each, 'true');
   assert.notEqual(await startBeside('third'), oldShim);
   assert.equal(await lab.mustExec('w1', ...runtimesCommand(`${id}*`)), 'crun\n');
+  await lab.mustShoal('m1', 'service rm first second third');
 }
 
 async function testChanges(): Promise<void> {
