@@ -25,7 +25,7 @@ export function runtimesCommand(id = '*'): string[] {
   return ['sh', '-c', script];
 }
 
-/** Asserts that the host has chosen the expected runtime, and runs its containers with it or with `former`. */
+/** Asserts that the host has chosen the expected runtime, and uses no other but `former`. */
 export async function assertDefaultRuntime(lab: Lab, host: string, former = ''): Promise<void> {
   const { DefaultRuntime } = await lab.get<{ DefaultRuntime: string }>(host, '/info');
   const ran = (await lab.mustExec(host, ...runtimesCommand())).match(/\w+/g) ?? [];
