@@ -13,12 +13,14 @@ import type { Client } from '#lib/rpc/types';
 import { systemActor } from '#model/events/actor';
 import { defersTasks, isRestricted } from '#model/rebuild/record';
 import { AgentService } from '#proto/gen/shoal';
-import type { Problem } from '#proto/gen/swarm';
+import type { CopyStackRequest, Problem, StackCopy } from '#proto/gen/swarm';
 import { type UpdateServiceRequest, WeightedPeer } from '#proto/gen/swarm';
 import { planOneOffTask } from './control/one-off.ts';
 import { imageBackups } from './data/backups/images/restore.ts';
 import type { ImageAccess } from './data/backups/images/types.ts';
 import { BackupKeeper, type BackupKeeperDeps } from './data/backups/keeper.ts';
+import { type DrillRunner, Drills } from './data/copies/drills.ts';
+import { CopyKeeper } from './data/copies/keeper.ts';
 import { VolumeChores } from './data/volumes/chores/chores.ts';
 import { Drainer } from './data/volumes/drain/drainer.ts';
 import { VolumeOperations } from './data/volumes/operations.ts';
@@ -96,12 +98,16 @@ export interface LeaderDeps
   readonly alertNetwork?: AlertNetwork | undefined;
   /** Absent where no repository can be read. */
   readonly gitRunner?: GitRunner | undefined;
+  /** Absent where the API is not served. */
+  readonly drillRunner?: DrillRunner | undefined;
   /** Absent where no backups can be made. */
   readonly repositories?: Repositories | undefined;
   readonly backUpState?: BackUpState | undefined;
   readonly imageAccess?: ImageAccess | undefined;
   /** `UpdateService` of the control API, in the name of the store's actor. */
   updateServiceIn(store: Store, request: UpdateServiceRequest): Promise<unknown>;
+  /** The same for `CopyStack`. */
+  copyStackIn(store: Store, request: CopyStackRequest, signal: AbortSignal): Promise<StackCopy>;
 }
 
 function actingAsPart(deps: LeaderDeps, part: string): LeaderDeps {
@@ -129,6 +135,11 @@ function followerOf({ tagDigests, ...deps }: LeaderDeps): Loop | undefined {
 
 function gitFollowerOf({ gitRunner, ...deps }: LeaderDeps): Loop | undefined {
   return gitRunner && new GitFollower({ ...deps, gitRunner });
+}
+
+function drillsOf({ drillRunner, ...deps }: LeaderDeps): Loop | undefined {
+  const copyStack = deps.copyStackIn.bind(undefined, deps.store);
+  return drillRunner && new Drills({ ...deps, drillRunner, copyStack });
 }
 
 /** Larger logs get connections of their own, so that they delay no heartbeat. */
@@ -282,6 +293,7 @@ export class Leader {
       volumeOperations: this.volumeOperations,
       volumeChores,
       drainer: new Drainer(as('drain')),
+      copies: new CopyKeeper(as('copies')),
       problems: new ProblemKeeper({
         ...as('problems'),
         agentOf,
@@ -307,6 +319,7 @@ export class Leader {
       backups: this.backups,
       alerts: this.alerter,
       git: gitFollowerOf(as('git')),
+      drills: drillsOf(as('drills')),
     };
   }
 

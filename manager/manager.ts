@@ -39,6 +39,7 @@ import {
   ResourceAllocatorService,
 } from '#proto/gen/swarm';
 import { type Membership as ControlMembership, createControl } from './control/control.ts';
+import { copyStack } from './control/copies/begin.ts';
 import { type ClusterCopy, copyCluster } from './control/dry-run.ts';
 import { joinsHandlers } from './control/node/withdrawal.ts';
 import { taskMemoryBytes } from './control/service/capacity.ts';
@@ -80,6 +81,7 @@ export type ManagerDeps = Omit<RaftDeps, 'stateMachine'> &
   Pick<MembershipDeps, 'dialBack'> &
   Pick<LeaderDeps, 'answersInTunnel'> &
   Pick<LeaderDeps, 'readTcpTable' | 'isMachineUp' | 'tagDigests' | 'acmeNetwork' | 'gitRunner'> &
+  Pick<LeaderDeps, 'drillRunner'> &
   Pick<LeaderDeps, 'alertNetwork' | 'repositories' | 'backUpState' | 'ownGatewayTable'> & {
     /** Connects to the leader, to call nodes. A transfer must not delay the messages of Raft. */
     connectRelay(address: string, nodeId: string, use?: 'transfer'): Client<typeof RelayService>;
@@ -111,7 +113,7 @@ export class Manager {
   readonly #joins: Handlers<typeof JoinsService>;
   readonly #releases: Releases;
   readonly #nodeCalls: NodeCalls;
-  readonly #updateServiceIn: LeaderDeps['updateServiceIn'];
+  readonly #controlCalls: Pick<LeaderDeps, 'updateServiceIn' | 'copyStackIn'>;
   #leader: Leader | undefined;
   /** Set once the leader's parts have started: calls from agents are refused until then. */
   #serving: Leader | undefined;
@@ -168,7 +170,10 @@ export class Manager {
     };
     this.#joins = joinsHandlers({ ...controlDeps, store: caStore });
     const control = createControl(controlDeps);
-    this.#updateServiceIn = (store, request) => updateService({ ...controlDeps, store }, request);
+    this.#controlCalls = {
+      updateServiceIn: (store, request) => updateService({ ...controlDeps, store }, request),
+      copyStackIn: (store, ...call) => copyStack({ ...controlDeps, store }, ...call),
+    };
     this.copyCluster = (charge) => copyCluster(controlDeps, options.nodeId, charge);
     this.#nodeCalls = new NodeCalls({
       clock,
@@ -385,7 +390,7 @@ export class Manager {
       nodeCalls: this.#nodeCalls,
       advertiseAddr: this.#options.address,
       bootId: this.#options.bootId,
-      updateServiceIn: this.#updateServiceIn,
+      ...this.#controlCalls,
     };
     return new Leader(this.#options.nodeId, deps);
   }

@@ -97,8 +97,9 @@ export class Describer extends ReconcileLoop {
     const conditions = this.#deps.conditions?.all ?? [];
     // The API shows the conditions in `Lacks` and in the node's message, too.
     const lacks = [...conditions.map(({ message }) => message), ...description.lacks];
-    const { operationIds } = this.#volumes;
-    const volumeSupport = createVolumeSupport({ ...this.#deps.volumeWork.versions, operationIds });
+    const { operationIds, copyIds } = this.#volumes;
+    const { versions } = this.#deps.volumeWork;
+    const volumeSupport = createVolumeSupport({ ...versions, operationIds, copyIds });
     const runtimes = (this.#deps.runtimes?.known ?? []).map(
       ({ name, isDefault, problem, runsWasm }) => ({ name, isDefault, problem, runsWasm }),
     );

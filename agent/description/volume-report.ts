@@ -16,6 +16,7 @@ import { stackLabel } from '#model/access/roles';
 import { deepEqual } from '#model/base/equal';
 import { reportedVolumesBytesMax } from '#model/base/limits';
 import { timestampOfMs } from '#model/base/time';
+import { copyLabel, isCopyId } from '#model/copies/names';
 import { isNodeLocal } from '#model/volumes/data-mounts';
 import {
   anonymousLabel,
@@ -37,6 +38,9 @@ const reportDelayMs = 200;
 const retryMs = 10_000;
 /** The description must stay small. The others are reported when these have been released. */
 const reportedOperationsMax = 32;
+/** As many as a swarm may have. */
+const reportedCopiesMax = 100;
+
 /** Tag and length of an entry in the description. */
 const entryBytes = 4;
 
@@ -84,6 +88,13 @@ export function reportedVolumes(
 function isReported({ labels, options, ownerTaskId }: Volume): boolean {
   if (!Object.hasOwn(labels, anonymousLabel)) return true;
   return ownerTaskId === '' && Object.keys(options).length > 0;
+}
+
+/** The other volumes of a copy go with their containers. */
+function copyIdsOf(volumes: readonly Volume[]): string[] {
+  const lasting = volumes.filter((one) => isReported(one) || isDiscarded(one));
+  const ids = new Set(lasting.flatMap(({ labels }) => labels[copyLabel] ?? []));
+  return [...ids].filter(isCopyId).sort().slice(0, reportedCopiesMax);
 }
 
 function oldestFirst(a: Volume, b: Volume): number {
@@ -155,6 +166,7 @@ export class VolumeReport {
   #dueAtMs = Number.POSITIVE_INFINITY;
   #readAtMs = Number.NEGATIVE_INFINITY;
   #operationIds: readonly string[] = [];
+  #copyIds: readonly string[] = [];
   #unwatch: readonly ((() => void) | undefined)[] = [];
 
   constructor(deps: VolumeReportDeps) {
@@ -168,6 +180,11 @@ export class VolumeReport {
   /** The operations that had a fence or a copy here when the volumes were read. */
   get operationIds(): readonly string[] {
     return this.#operationIds;
+  }
+
+  /** The copies of stacks that have volumes here. */
+  get copyIds(): readonly string[] {
+    return this.#copyIds;
   }
 
   /** Has the volumes read again soon. */
@@ -230,6 +247,7 @@ export class VolumeReport {
       const all = await volumes.list();
       const [both, removals] = [[...all, ...this.#ofPlugins(all)], await volumes.removals()];
       this.#current = reportedVolumes(both, removals, this.#deps.unwritten?.());
+      this.#copyIds = copyIdsOf(all);
     } catch (error) {
       log.error('the managers do not get the list of volumes', { err: explain(error) });
       this.#current = { ...this.#current, hasUnlistedVolumes: true };

@@ -23,6 +23,8 @@ type StepCalls = Required<
   Pick<
     All,
     | 'adoptVolumes'
+    | 'measureRoom'
+    | 'removeStackCopy'
     | 'stageVolumes'
     | 'sealVolumes'
     | 'fenceVolumes'
@@ -54,6 +56,8 @@ function stepCalls(node: VolumeWork): StepCalls {
       );
       return createAdoptVolumesResponse({ volumes: volumes.map((one) => ({ notes: [], ...one })) });
     },
+    measureRoom: async () => ({ roomBytes: await node.roomBytes() }),
+    removeStackCopy: ({ copyId }) => done(node.removeStackCopy(copyId)),
     stageVolumes: async ({ work, volumes, mayReplace }) =>
       done(node.stage(refuseMalformedWork(work), volumes, mayReplace)),
     sealVolumes: async (work) => done(node.seal(refuseMalformedWork(work))),

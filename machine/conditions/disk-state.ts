@@ -37,11 +37,21 @@ export function isFilling(state: DiskState | undefined): state is Filling {
   return state === 'filling' || state === 'few-inodes';
 }
 
-/** Judges a disk that takes writes. Blocks that are reserved for root do not count, as in df(1). */
-export function judgeFilling(space: DiskSpace, before: DiskState | undefined): Filling | undefined {
-  const { sizeBytes, freeBytes, availableBytes, freeInodes, inodes = 0 } = space;
+/** Blocks that are reserved for root do not count, as in df(1). */
+function fillingBelowBytes({ sizeBytes, freeBytes, availableBytes }: DiskSpace): number {
   const usableBytes = sizeBytes === 0 ? 0 : sizeBytes - freeBytes + availableBytes;
-  const bytesMin = Math.min(fillingBelowBytesMax, usableBytes * fillingBelowShare);
+  return Math.min(fillingBelowBytesMax, usableBytes * fillingBelowShare);
+}
+
+/** How much the disk can take before it is filling. */
+export function roomBytesOf(space: DiskSpace): number {
+  return Math.max(0, Math.floor(space.availableBytes - fillingBelowBytes(space)));
+}
+
+/** Judges a disk that takes writes. */
+export function judgeFilling(space: DiskSpace, before: DiskState | undefined): Filling | undefined {
+  const { availableBytes, freeInodes, inodes = 0 } = space;
+  const bytesMin = fillingBelowBytes(space);
   const inodesMin = Math.min(fillingBelowInodesMax, inodes * fillingBelowShare);
   const hadNoSpace = before === 'filling' || before === 'full';
   const hadNoInodes = before === 'few-inodes' || before === 'no-inodes';

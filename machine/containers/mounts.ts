@@ -1,9 +1,11 @@
 /** Finds or creates the sources of a container's mounts on this node, and renders the mounts. */
+
 import { isAbsolute, posix } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import { abortable, settleAll } from '#lib/signal';
 import { anonymousSubpathRefusal, rootTargetRefusal, subpathRefusal } from '#model/checks/mount';
+import { copyLabel } from '#model/copies/names';
 import { settings } from '#model/settings/table';
 import type { TemplateContext } from '#model/templates/expand';
 import { expandTemplate } from '#model/templates/expand';
@@ -51,6 +53,8 @@ export interface MountInput {
   readonly originOf?: (path: string) => Origin | undefined;
   /** The container must write to no share, although the node has it. */
   readonly isIsolated?: boolean;
+  /** For a task: the copy of a stack that it belongs to, or ''. Its volumes must belong to the same. */
+  readonly copyId?: string;
 }
 
 /** The parts of the machine that mounts need. */
@@ -253,11 +257,19 @@ async function withoutShares(mount: Mount, source: string, disk: Disk): Promise<
 
 /** The spec of an isolated task names no driver, but the node may have had the volume before. */
 function foreignVolume(mount: Mount): ShoalError {
-  const why = 'has a driver or options, so it may be a share, which a rehearsal must not mount';
+  const why =
+    'has a driver or options, so it may be a share, which a rehearsal or a copy must not mount';
   return invalid(
     mount,
     `volume ${mount.source} of this node ${why}: remove it, or use another machine`,
   );
+}
+
+/** A copy of a stack must not write to other data, and takes its volumes with it when it is removed. */
+function requireOwner(mount: Mount, { name, labels }: Volume, copyId: string | undefined): void {
+  if (copyId === undefined || (labels[copyLabel] ?? '') === copyId) return;
+  const why = copyId === '' ? 'belongs to a copy of a stack' : 'does not belong to this copy';
+  throw invalid(mount, `volume ${name} of this node ${why}: choose another name`);
 }
 
 /** The mounts of linked volumes must not reach the node, where they would hide their records. */
@@ -282,7 +294,7 @@ async function requirePropagation(
 
 async function prepareVolume(
   mount: Mount,
-  { taskId, context, demands, carriedVolumes = [], originOf, isIsolated }: OneMountInput,
+  { taskId, context, demands, carriedVolumes = [], originOf, isIsolated, copyId }: OneMountInput,
   { disk, volumes, pluginVolumes, signal, fill }: MountDeps,
 ): Promise<Pick<MountRequest, 'source' | 'subpath' | 'volume' | 'volumeRoot' | 'plugin'>> {
   const { labels = {}, driverConfig, subpath = '', nocopy = false } = mount.volumeOptions ?? {};
@@ -302,7 +314,7 @@ async function prepareVolume(
     );
   const request = {
     name: isAnonymous ? anonymousVolumeName(taskId, mount.target) : mount.source,
-    labels: expanded(labels),
+    labels: { ...expanded(labels), ...(copyId && { [copyLabel]: copyId }) },
     options: expanded(driverConfig?.options ?? {}),
     ownerTaskId: isAnonymous ? taskId : '',
   };
@@ -322,6 +334,7 @@ async function prepareVolume(
   const origin = replica && { ...replica, imageFiles: 0 };
   const volume = await volumes.provide({ ...request, origin }, demands);
   if (isIsolated && Object.keys(volume.options).length > 0) throw foreignVolume(mount);
+  requireOwner(mount, volume, copyId);
   return volumes.use([volume.name], async () => {
     if (takesContent) await fill(volume, mount.target);
     await volumes.anonymous.noteFilled(volume);

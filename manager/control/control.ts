@@ -15,6 +15,7 @@ import { auditHandlers } from './audit.ts';
 import { backupHandlers } from './backups/handlers.ts';
 import { rebuildHandlers } from './backups/rebuild.ts';
 import { clusterHandlers } from './clusters.ts';
+import { copyHandlers } from './copies/handlers.ts';
 import { dataHandlers } from './data/handlers.ts';
 import { deploymentLogHandlers } from './deployments/logs.ts';
 import { deploymentHandlers } from './deployments/records.ts';
@@ -89,6 +90,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(discardHandlers),
     ...group(backupHandlers),
     ...group(rebuildHandlers),
+    ...group(copyHandlers),
     ...group(unimplementedHandlers),
   };
 }

@@ -11,6 +11,7 @@ import { taskName } from '#model/base/task-name';
 import { isWanted } from '#model/base/task-state';
 import { aboutField } from '#model/base/validate';
 import { validateNetworkSpec } from '#model/checks/network';
+import { joinedCopy } from '#model/copies/record';
 import { isPredefined, networkName, normalizeOptions } from '#model/network/network';
 import { Network, type NetworkSpec, type Task } from '#proto/gen/swarm';
 import { matchesAnnotations } from './filters.ts';
@@ -56,7 +57,8 @@ function createNetwork(deps: ControlDeps, spec: NetworkSpec): Promise<Network> {
   const id = newId(deps.random);
   return deps.store.update((tx) => {
     refuseDuplicate(tx, spec);
-    const allocate = (): Network => deps.allocateNetwork(tx, Network.create({ id, spec }));
+    const copyId = joinedCopy(tx, spec.annotations)?.id ?? '';
+    const allocate = (): Network => deps.allocateNetwork(tx, Network.create({ id, spec, copyId }));
     return tx.create('network', aboutField('IPAM.Config', allocate));
   });
 }

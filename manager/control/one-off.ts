@@ -11,6 +11,7 @@ import { isActive, isTerminal, observedState } from '#model/base/task-state';
 import { timestampOfMs } from '#model/base/time';
 import { validateContainer } from '#model/checks/container';
 import { withCurrentLogin } from '#model/images/login';
+import { runsInCopies } from '#model/schedule/status';
 import { isOneOff, oneOffLabels, provenSpecOf } from '#model/service/one-off';
 import {
   Annotations,
@@ -68,6 +69,15 @@ export function planOneOffTask(
   const { serviceId, debugTaskId: targetTaskId, columns, rows } = request;
   const service = requireStored(view, 'service', serviceId);
   refuseInDocker(service, 'use');
+  if (runsInCopies(service) || service.awaitsData) {
+    const why = service.awaitsData
+      ? 'waits for its volumes'
+      : 'is a drill, and runs only in a copy';
+    throw new ShoalError(
+      'failed_precondition',
+      `service ${service.spec?.annotations?.name} ${why}`,
+    );
+  }
   const { annotations } = provenSpecOf(service) ?? {};
   if (view.task.where('oneOff', serviceId).length >= oneOffTasksPerServiceMax) {
     const problem = `${oneOffTasksPerServiceMax} commands run with service ${annotations?.name}`;
@@ -83,6 +93,7 @@ export function planOneOffTask(
       labels: oneOffLabels({ serviceId, targetTaskId, actor, columns, rows }),
     }),
     serviceAnnotations: annotations,
+    copyId: service.copyId,
     desiredState: TaskState.RUNNING,
     status: TaskStatus.create({ timestamp: timestampOfMs(nowMs), message: 'created' }),
   });

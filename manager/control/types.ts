@@ -92,7 +92,7 @@ export interface ControlDeps {
     nodeId: string,
   ) => Pick<
     Client<typeof AgentService>,
-    'checkTaskPorts' | 'findImage' | 'findPrograms' | 'tryEncryption'
+    'checkTaskPorts' | 'findImage' | 'findPrograms' | 'measureRoom' | 'tryEncryption'
   >;
   /** Without it, no image that needs a signature is admitted. */
   readonly verifier?: Verifier<string> | undefined;

@@ -8,7 +8,8 @@ export type Role = (typeof roles)[number];
 
 export const stackLabel = 'com.docker.stack.namespace';
 
-const sharedKinds = ['network', 'secret', 'config', 'volume'] as const;
+/** `copy-of` names a stack that the user may copy. */
+const sharedKinds = ['network', 'secret', 'config', 'volume', 'copy-of'] as const;
 export type SharedKind = (typeof sharedKinds)[number];
 
 /** A common name in a certificate has at most 64 characters. */
@@ -27,8 +28,24 @@ export function stackOf(annotations: Annotations | undefined): string {
   return annotations?.labels[stackLabel] ?? '';
 }
 
+/** An entry that ends with `*` stands for all stacks whose names begin with the rest. */
 export function coversStack({ stacks }: UserSpec, stack: string): boolean {
-  return stacks.length === 0 || stacks.includes(stack);
+  const covers = (entry: string): boolean =>
+    entry.endsWith('*') ? stack.startsWith(entry.slice(0, -1)) : entry === stack;
+  return stacks.length === 0 || stacks.some(covers);
+}
+
+/** The user's stack that an object of this name would be of: `shop` for `shop_db`. */
+export function stackOfName(
+  { stacks }: Pick<UserSpec, 'stacks'>,
+  name: string,
+): string | undefined {
+  const found = stacks.flatMap((entry) => {
+    const start = entry.replace(/\*$/, '');
+    const end = start === entry ? start.length : name.indexOf('_', start.length);
+    return name.startsWith(start) && name[end] === '_' ? name.slice(0, end) : [];
+  });
+  return found.sort((a, b) => b.length - a.length)[0];
 }
 
 export function isSharedWith({ shared }: UserSpec, kind: SharedKind, name: string): boolean {
@@ -72,8 +89,13 @@ export function validateUserSpec({ name, role, stacks, shared }: UserSpec): void
       'objects: use the role operator',
   );
   for (const stack of stacks) {
-    check(objectNamePattern.test(stack), `invalid stack name ${JSON.stringify(stack)}`);
+    const isValid = objectNamePattern.test(stack.replace(/\*$/, ''));
+    check(isValid, `invalid stack name ${JSON.stringify(stack)}`);
   }
+  check(
+    stacks.length > 0 || !shared.some((entry) => entry.startsWith('copy-of:')),
+    `user ${name}: copy-of needs the names that the copies may have, such as --stack 'pr-*'`,
+  );
   for (const entry of shared) {
     const kind = sharedKinds.find((each) => entry.startsWith(`${each}:`));
     check(

@@ -36,6 +36,8 @@ const levels = {
   dialBack: 7,
   /** As the leader, it turns a job into an ordinary service, and back. */
   migrationForms: 7,
+  /** As the leader, it keeps copies of stacks closed and runs drills. As a node, it marks their volumes. */
+  stackCopies: 7,
 } as const satisfies Record<string, Level>;
 
 export type Feature = keyof typeof levels;

@@ -96,6 +96,9 @@ export const problemKinds = {
     'its lifetime is left. A certificate from a secret is listed 14 days before it expires',
   backup: '`shoal backup status` warns: for example, a backup has failed or is 10 minutes late',
   'backup-damaged': 'a backup target is damaged',
+  drill:
+    'a [drill](copies.md#drills) has failed, and no later one has passed, or a drill is overdue',
+  'copy-stuck': 'for 10 minutes, a [copy of a stack](copies.md#removal) could not be removed',
   'writes-lost':
     'a volume was [recovered without a command](backups.md#recovery-without-a-command). It is ' +
     'listed until you remove the old copy or its node',

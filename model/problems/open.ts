@@ -62,6 +62,11 @@ export function openProblems(view: ResourceView): Problem[] {
   return sortedProblems(problemRecords.all(view));
 }
 
+/** Those that alerts and metrics report: the problems of copies of stacks are only listed. */
+export function alarmingProblems(view: ResourceView): Problem[] {
+  return openProblems(view).filter(({ isOfCopy }) => !isOfCopy);
+}
+
 /** The cause for all but admins: the errors of a backup target may name its URL. */
 export function viewerCause({ objectType, cause }: Problem): string {
   if (objectType === 'backup-target') return 'its backups need attention: ask an admin';

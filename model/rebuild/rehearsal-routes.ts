@@ -35,6 +35,7 @@ export const inwardRoutes: ReadonlySet<string> = new Set([
   ...posts(`${v1}/stacks/{name}`, 'deployments', 'deployments/{number}', 'cancel'),
   ...posts(`${v1}/stacks/{name}`, 'records', 'records/{record}', 'records/{record}/log'),
   ...below(`${v1}/stacks/{name}`, 'POST /rollback', 'POST /rollback/plan', 'DELETE /follow'),
+  `DELETE ${v1}/stacks/{name}/copy`,
   ...below(`${v1}/dry-runs`, 'POST', 'DELETE /{run}', `POST /{run}${v1}/services/{id}/rollback`),
   ...['services', 'secrets', 'configs'].flatMap((kind) => objects(`${v1}/dry-runs/{run}/${kind}`)),
   ...below(`${v1}/dry-runs/{run}/networks`, 'POST /create', 'DELETE /{id}'),
@@ -79,6 +80,7 @@ export const outwardRoutes: ReadonlyMap<string, string> = new Map([
     'check or repair a backup target',
     posts(`${v1}/backup-targets/{name}`, 'check', 'repair'),
   ),
+  ...each('copy a stack', posts(`${v1}/stacks/{name}`, 'copy', 'copy/steps')),
   ...each('send an alert', posts(v1, 'alerts/test')),
   ...each('follow a repository', posts(`${v1}/stacks/{name}`, 'follow', 'sync')),
   ...each('take a Docker Swarm over', [

@@ -7,7 +7,7 @@ import { msOfTimestamp, timestampOfMs } from '../base/time.ts';
 import { isForced } from '../service/force-count.ts';
 import { firstIteration, isJob, nextIteration } from '../service/iteration.ts';
 import { settings } from '../settings/table.ts';
-import { hasSchedule, scheduleOf } from './schedule.ts';
+import { hasSchedule, isDrill, scheduleOf } from './schedule.ts';
 
 /** Enough to tell how often a job skips its runs. */
 const dueTimesKept = 10;
@@ -33,7 +33,7 @@ export function updatedJobStatus(
   if (!hasSchedule(spec) && (runsNow || !hasSchedule(before))) {
     return nextIteration(jobStatus, nowMs);
   }
-  const isSame = [settings.schedule.name, settings.timezone.name].every(
+  const isSame = [settings.schedule.name, settings.timezone.name, settings.drill.name].every(
     (label) => before?.annotations?.labels[label] === spec.annotations?.labels[label],
   );
   const schedule = {
@@ -132,9 +132,18 @@ export function decidedUntilMs({ jobStatus, meta }: Service): number {
   return msOfTimestamp(schedule?.decidedUntil ?? lastExecution ?? meta?.createdAt);
 }
 
-/** The first due time that is not decided. It is in the past while a run waits in the queue. */
+/**
+ * The first due time that is not decided. It is in the past while a run waits in the queue.
+ * A job in a copy of a stack has none.
+ */
 export function nextDueMs(service: Service): number | undefined {
+  if (service.copyId !== '') return undefined;
   return scheduleOf(service.spec)?.times.next(decidedUntilMs(service));
+}
+
+/** Whether each run of the job is a drill. Only its namesake in the drill's copy gets tasks. */
+export function runsInCopies({ spec, copyId }: Service): boolean {
+  return copyId === '' && isDrill(spec);
 }
 
 function skipsWith(schedule: JobSchedule | undefined, isSkipped: boolean): boolean[] {

@@ -2,6 +2,7 @@
  * Versions of secrets and configs. The data of an object never changes, so new data makes a new
  * object, which takes the name. The replaced one keeps its id and becomes `NAME.v1`, `NAME.v2`, ….
  */
+import { sha256Hex } from '#lib/sha256';
 import type { Annotations } from '#proto/gen/swarm';
 import { dataNameLengthMax } from '../base/limits.ts';
 import { carriedPathLabel } from '../files/carried.ts';
@@ -28,6 +29,14 @@ export function answersTo(object: Named, name: string): boolean {
 /** Whether a deployment has made the secret from its files, so that it goes with the spec that uses it. */
 export function isPartOfDeployment(labels: Labels | undefined): boolean {
   return labels?.[carriedPathLabel] !== undefined || hasVariables(labels);
+}
+
+const hashChars = 12;
+
+/** Shortens a name that a secret or a config cannot have. */
+export function dataName(name: string): string {
+  if (name.length <= dataNameLengthMax) return name;
+  return `${name.slice(0, dataNameLengthMax - hashChars - 1)}-${sha256Hex(name).slice(0, hashChars)}`;
 }
 
 /** Shortens names that would exceed the limit. */

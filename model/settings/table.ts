@@ -93,6 +93,10 @@ export const settings = {
     flag: '--schedule-deadline <duration>',
     help: 'How late a run may begin',
   }),
+  drill: schedule('shoal.drill', cron, {
+    help: 'Run a job at these times in a copy of its stack, which has the newest backups ("@weekly")',
+  }),
+
   scaleMin: autoscaling('shoal.scale.min', count(replicasMax), {
     initial: '1',
     flag: '--replicas-min <uint>',

@@ -35,6 +35,7 @@ const kinds = {
   'shoal.saved-image': { hasEvents: false },
   'shoal.service-revision': { isPublic: true, hasEvents: false },
   'shoal.spent-token': { hasEvents: false },
+  'shoal.stack-copy': { hasEvents: true },
   'shoal.takeover': { isPublic: true, hasEvents: false },
   'shoal.takeover-details': { isPublic: true, hasEvents: false },
   'shoal.takeover-group': { isPublic: true, hasEvents: false },

@@ -1306,6 +1306,29 @@ export declare function createStageVolumesRequest(init?: Partial<StageVolumesReq
 export declare function readStageVolumesRequest(reader: Reader, end: number): StageVolumesRequest;
 export declare function writeStageVolumesRequest(message: StageVolumesRequest, writer: Writer): Writer;
 
+export interface MeasureRoomRequest {
+}
+export declare const MeasureRoomRequest: MessageType<MeasureRoomRequest>;
+export declare function createMeasureRoomRequest(init?: Partial<MeasureRoomRequest>): MeasureRoomRequest;
+export declare function readMeasureRoomRequest(reader: Reader, end: number): MeasureRoomRequest;
+export declare function writeMeasureRoomRequest(message: MeasureRoomRequest, writer: Writer): Writer;
+
+export interface MeasureRoomResponse {
+  readonly roomBytes: number;
+}
+export declare const MeasureRoomResponse: MessageType<MeasureRoomResponse>;
+export declare function createMeasureRoomResponse(init?: Partial<MeasureRoomResponse>): MeasureRoomResponse;
+export declare function readMeasureRoomResponse(reader: Reader, end: number): MeasureRoomResponse;
+export declare function writeMeasureRoomResponse(message: MeasureRoomResponse, writer: Writer): Writer;
+
+export interface RemoveStackCopyRequest {
+  readonly copyId: string;
+}
+export declare const RemoveStackCopyRequest: MessageType<RemoveStackCopyRequest>;
+export declare function createRemoveStackCopyRequest(init?: Partial<RemoveStackCopyRequest>): RemoveStackCopyRequest;
+export declare function readRemoveStackCopyRequest(reader: Reader, end: number): RemoveStackCopyRequest;
+export declare function writeRemoveStackCopyRequest(message: RemoveStackCopyRequest, writer: Writer): Writer;
+
 export interface SetAsideVolumeRequest {
   readonly term: number;
   /** Only a copy with this id, and this or a lower generation, is set aside. */
@@ -2103,6 +2126,8 @@ export declare const AgentService: {
     readonly releaseVolumes: Method<VolumeWork, VolumeWorkResponse, false, false>;
     readonly setAsideVolume: Method<SetAsideVolumeRequest, SetAsideVolumeResponse, false, false>;
     readonly removeMovedCopy: Method<RemoveMovedCopyRequest, VolumeWorkResponse, false, false>;
+    readonly measureRoom: Method<MeasureRoomRequest, MeasureRoomResponse, false, false>;
+    readonly removeStackCopy: Method<RemoveStackCopyRequest, VolumeWorkResponse, false, false>;
     readonly captureVolumes: Method<CaptureVolumesRequest, VolumeProgress, false, true>;
     readonly uploadVolume: Method<UploadVolumeRequest, VolumeProgress, false, true>;
     readonly downloadVolume: Method<DownloadVolumeRequest, VolumeProgress, false, true>;

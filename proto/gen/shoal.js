@@ -3854,6 +3854,73 @@ export function readStageVolumesRequest(r, end) {
 }
 export const StageVolumesRequest = /* @__PURE__ */ messageType('shoal.v1.StageVolumesRequest', createStageVolumesRequest, writeStageVolumesRequest, readStageVolumesRequest);
 
+export function createMeasureRoomRequest(init) {
+  return { ...init };
+}
+export function writeMeasureRoomRequest(m, w) {
+  return w;
+}
+export function readMeasureRoomRequest(r, end) {
+  const m = createMeasureRoomRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const MeasureRoomRequest = /* @__PURE__ */ messageType('shoal.v1.MeasureRoomRequest', createMeasureRoomRequest, writeMeasureRoomRequest, readMeasureRoomRequest);
+
+export function createMeasureRoomResponse(init) {
+  return { roomBytes: 0, ...init };
+}
+export function writeMeasureRoomResponse(m, w) {
+  if (m.roomBytes !== 0) writeUint64(w.uint32(8), m.roomBytes);
+  return w;
+}
+export function readMeasureRoomResponse(r, end) {
+  const m = createMeasureRoomResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.roomBytes = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const MeasureRoomResponse = /* @__PURE__ */ messageType('shoal.v1.MeasureRoomResponse', createMeasureRoomResponse, writeMeasureRoomResponse, readMeasureRoomResponse);
+
+export function createRemoveStackCopyRequest(init) {
+  return { copyId: '', ...init };
+}
+export function writeRemoveStackCopyRequest(m, w) {
+  if (m.copyId !== '') w.uint32(10).string(m.copyId);
+  return w;
+}
+export function readRemoveStackCopyRequest(r, end) {
+  const m = createRemoveStackCopyRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.copyId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RemoveStackCopyRequest = /* @__PURE__ */ messageType('shoal.v1.RemoveStackCopyRequest', createRemoveStackCopyRequest, writeRemoveStackCopyRequest, readRemoveStackCopyRequest);
+
 export function createSetAsideVolumeRequest(init) {
   return { term: 0, volume: undefined, isMoved: false, ...init };
 }
@@ -6337,6 +6404,22 @@ export const AgentService = {
     removeMovedCopy: {
       path: '/shoal.v1.Agent/RemoveMovedCopy',
       request: RemoveMovedCopyRequest,
+      response: VolumeWorkResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    measureRoom: {
+      path: '/shoal.v1.Agent/MeasureRoom',
+      request: MeasureRoomRequest,
+      response: MeasureRoomResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    removeStackCopy: {
+      path: '/shoal.v1.Agent/RemoveStackCopy',
+      request: RemoveStackCopyRequest,
       response: VolumeWorkResponse,
       requestStream: false,
       responseStream: false,

@@ -305,6 +305,53 @@ export declare const UpdateServiceRequestRegistryAuthFrom: {
 };
 export type UpdateServiceRequestRegistryAuthFrom = (typeof UpdateServiceRequestRegistryAuthFrom)[keyof typeof UpdateServiceRequestRegistryAuthFrom];
 
+export declare const StackCopyPhase: {
+  readonly CLONING: 0;
+  readonly RESTORING: 1;
+  readonly STARTING: 2;
+  readonly READY: 3;
+  readonly REMOVING: 4;
+};
+export type StackCopyPhase = (typeof StackCopyPhase)[keyof typeof StackCopyPhase];
+
+export declare const AdvanceStackCopyRequestStep: {
+  readonly LOAD: 0;
+  readonly LOADED: 1;
+  readonly FINISH: 2;
+  readonly REMOVE: 3;
+};
+export type AdvanceStackCopyRequestStep = (typeof AdvanceStackCopyRequestStep)[keyof typeof AdvanceStackCopyRequestStep];
+
+export declare const RebuildPhase: {
+  readonly RESTORING: 0;
+  readonly STARTING: 1;
+  readonly FINISHED: 2;
+};
+export type RebuildPhase = (typeof RebuildPhase)[keyof typeof RebuildPhase];
+
+export declare const RebuildVolumeOutcome: {
+  readonly DUE: 0;
+  readonly RESTORED: 1;
+  readonly KEPT: 2;
+  readonly DISPOSABLE: 3;
+  readonly LOST: 4;
+  readonly LEFT: 5;
+  readonly CARRIED: 6;
+};
+export type RebuildVolumeOutcome = (typeof RebuildVolumeOutcome)[keyof typeof RebuildVolumeOutcome];
+
+export declare const AdvanceRebuildRequestStep: {
+  readonly PLAN: 0;
+  readonly REPLACE: 1;
+  readonly IMAGE: 2;
+  readonly RECOVER: 3;
+  readonly START: 4;
+  readonly LOADED: 5;
+  readonly FINISH: 6;
+  readonly LOAD: 7;
+};
+export type AdvanceRebuildRequestStep = (typeof AdvanceRebuildRequestStep)[keyof typeof AdvanceRebuildRequestStep];
+
 export declare const DeploymentState: {
   readonly RUNNING: 0;
   readonly SUCCEEDED: 1;
@@ -442,36 +489,6 @@ export declare const EndedLogins: {
   readonly ALL_FOR_LIMIT: 5;
 };
 export type EndedLogins = (typeof EndedLogins)[keyof typeof EndedLogins];
-
-export declare const RebuildPhase: {
-  readonly RESTORING: 0;
-  readonly STARTING: 1;
-  readonly FINISHED: 2;
-};
-export type RebuildPhase = (typeof RebuildPhase)[keyof typeof RebuildPhase];
-
-export declare const RebuildVolumeOutcome: {
-  readonly DUE: 0;
-  readonly RESTORED: 1;
-  readonly KEPT: 2;
-  readonly DISPOSABLE: 3;
-  readonly LOST: 4;
-  readonly LEFT: 5;
-  readonly CARRIED: 6;
-};
-export type RebuildVolumeOutcome = (typeof RebuildVolumeOutcome)[keyof typeof RebuildVolumeOutcome];
-
-export declare const AdvanceRebuildRequestStep: {
-  readonly PLAN: 0;
-  readonly REPLACE: 1;
-  readonly IMAGE: 2;
-  readonly RECOVER: 3;
-  readonly START: 4;
-  readonly LOADED: 5;
-  readonly FINISH: 6;
-  readonly LOAD: 7;
-};
-export type AdvanceRebuildRequestStep = (typeof AdvanceRebuildRequestStep)[keyof typeof AdvanceRebuildRequestStep];
 
 export declare const StoreActionKind: {
   readonly UNKNOWN: 0;
@@ -698,6 +715,8 @@ export interface Problem {
   readonly calmMs: number;
   /** The fault does not show at the moment, but is not known to be over. */
   readonly isCalm: boolean;
+  /** Its stack is a copy, so it causes no alert. */
+  readonly isOfCopy: boolean;
 }
 export declare const Problem: MessageType<Problem>;
 export declare function createProblem(init?: Partial<Problem>): Problem;
@@ -1027,6 +1046,7 @@ export interface BackupStatus {
   readonly omissions: readonly BackupOmission[];
   /** What a restore of this swarm needs beyond the usual. Each text completes "A restore would need". */
   readonly conditions: readonly string[];
+  readonly drills: readonly DrillStatus[];
 }
 export declare const BackupStatus: MessageType<BackupStatus>;
 export declare function createBackupStatus(init?: Partial<BackupStatus>): BackupStatus;
@@ -1178,6 +1198,24 @@ export declare const GetBackupResponse: MessageType<GetBackupResponse>;
 export declare function createGetBackupResponse(init?: Partial<GetBackupResponse>): GetBackupResponse;
 export declare function readGetBackupResponse(reader: Reader, end: number): GetBackupResponse;
 export declare function writeGetBackupResponse(message: GetBackupResponse, writer: Writer): Writer;
+
+export interface DrillStatus {
+  readonly serviceName: string;
+  readonly stack: string;
+  readonly schedule: string;
+  /** Absent while a drill is under way. */
+  readonly nextAt: Timestamp | undefined;
+  /** These three are of the last drill that has passed. See `DrillResult`. */
+  readonly passedAt: Timestamp | undefined;
+  readonly restoreMs: number;
+  readonly dataAgeMs: number;
+  /** Why the drill needs attention. */
+  readonly warning: string;
+}
+export declare const DrillStatus: MessageType<DrillStatus>;
+export declare function createDrillStatus(init?: Partial<DrillStatus>): DrillStatus;
+export declare function readDrillStatus(reader: Reader, end: number): DrillStatus;
+export declare function writeDrillStatus(message: DrillStatus, writer: Writer): Writer;
 
 /** A local volume that has been backed up or moved, or is about to be. Volumes of one name on several nodes have different data, and so different records. The record outlives the owner node. */
 export interface TrackedVolume {
@@ -1336,6 +1374,8 @@ export interface VolumeOperation {
   readonly isManual: boolean;
   /** The service in whose task `before` runs. Empty for any that has the command. */
   readonly beforeService: string;
+  /** For a restore into new volumes: the `StackCopy` that owns them. */
+  readonly copyId: string;
 }
 export declare const VolumeOperation: MessageType<VolumeOperation>;
 export declare function createVolumeOperation(init?: Partial<VolumeOperation>): VolumeOperation;
@@ -1877,6 +1917,8 @@ export interface VolumeSupport {
   /** Why an installed program has no version; otherwise empty. */
   readonly rsyncError: string;
   readonly resticError: string;
+  /** The copies of stacks of which the node has volumes. */
+  readonly copyIds: readonly string[];
 }
 export declare const VolumeSupport: MessageType<VolumeSupport>;
 export declare function createVolumeSupport(init?: Partial<VolumeSupport>): VolumeSupport;
@@ -4069,6 +4111,237 @@ export declare function createKeyRotation(init?: Partial<KeyRotation>): KeyRotat
 export declare function readKeyRotation(reader: Reader, end: number): KeyRotation;
 export declare function writeKeyRotation(message: KeyRotation, writer: Writer): Writer;
 
+/** Stored as the payload of a Resource, under the name of its stack. Each object, task and volume that the copy owns has its id. */
+export interface StackCopy {
+  readonly id: string;
+  readonly phase: StackCopyPhase;
+  readonly stack: string;
+  /** The stack that it is a copy of. */
+  readonly source: string;
+  readonly creator: string;
+  readonly createdAt: Timestamp | undefined;
+  readonly readyAt: Timestamp | undefined;
+  readonly expiresAt: Timestamp | undefined;
+  /** Each has its name and node in the source, and as `to_name` and `to_node_id` those in the copy. */
+  readonly volumes: readonly RebuildVolume[];
+  /** The restores of these volumes. */
+  readonly operationIds: readonly string[];
+  /** The secrets and configs that it has got from the source. */
+  readonly secrets: readonly CopiedData[];
+  readonly configs: readonly CopiedData[];
+  /** The hosts that the source had routes for. */
+  readonly hosts: readonly string[];
+  /** The names of all services that it has had. The records of their replicas go with it. */
+  readonly serviceNames: readonly string[];
+  /** What it lacks of the source, and what is to say about its backups, as sentences. */
+  readonly notes: readonly string[];
+  /** For a drill: the id of the job in the source. */
+  readonly drillJobId: string;
+}
+export declare const StackCopy: MessageType<StackCopy>;
+export declare function createStackCopy(init?: Partial<StackCopy>): StackCopy;
+export declare function readStackCopy(reader: Reader, end: number): StackCopy;
+export declare function writeStackCopy(message: StackCopy, writer: Writer): Writer;
+
+export interface CopiedData {
+  readonly sourceName: string;
+  /** Of the object in the copy. New data has another id. */
+  readonly id: string;
+  readonly name: string;
+}
+export declare const CopiedData: MessageType<CopiedData>;
+export declare function createCopiedData(init?: Partial<CopiedData>): CopiedData;
+export declare function readCopiedData(reader: Reader, end: number): CopiedData;
+export declare function writeCopiedData(message: CopiedData, writer: Writer): Writer;
+
+/** An unfinished or ready copy of the same source is returned, with the new expiry. */
+export interface CopyStackRequest {
+  readonly source: string;
+  readonly stack: string;
+  /** 0 for the default. */
+  readonly lifetimeMs: number;
+  /** Volumes without a backup may start empty. */
+  readonly allowsEmpty: boolean;
+  readonly isDryRun: boolean;
+  readonly drillJobId: string;
+}
+export declare const CopyStackRequest: MessageType<CopyStackRequest>;
+export declare function createCopyStackRequest(init?: Partial<CopyStackRequest>): CopyStackRequest;
+export declare function readCopyStackRequest(reader: Reader, end: number): CopyStackRequest;
+export declare function writeCopyStackRequest(message: CopyStackRequest, writer: Writer): Writer;
+
+export interface StackCopyStatus {
+  readonly copy: StackCopy | undefined;
+  /** Its restores, while it has the phase RESTORING. */
+  readonly operations: readonly VolumeOperationStatus[];
+  /** The volumes whose load commands have yet to run. */
+  readonly loads: readonly RebuildVolume[];
+  /** The names in the source of those secrets that nobody has replaced. */
+  readonly sourceSecrets: readonly string[];
+  /** The names of the nodes that get its volumes, by their ids. */
+  readonly hostnames: Readonly<Record<string, string>>;
+}
+export declare const StackCopyStatus: MessageType<StackCopyStatus>;
+export declare function createStackCopyStatus(init?: Partial<StackCopyStatus>): StackCopyStatus;
+export declare function readStackCopyStatus(reader: Reader, end: number): StackCopyStatus;
+export declare function writeStackCopyStatus(message: StackCopyStatus, writer: Writer): Writer;
+
+export interface ListStackCopiesRequest {
+  /** Empty for all. */
+  readonly stack: string;
+}
+export declare const ListStackCopiesRequest: MessageType<ListStackCopiesRequest>;
+export declare function createListStackCopiesRequest(init?: Partial<ListStackCopiesRequest>): ListStackCopiesRequest;
+export declare function readListStackCopiesRequest(reader: Reader, end: number): ListStackCopiesRequest;
+export declare function writeListStackCopiesRequest(message: ListStackCopiesRequest, writer: Writer): Writer;
+
+export interface ListStackCopiesResponse {
+  readonly copies: readonly StackCopyStatus[];
+}
+export declare const ListStackCopiesResponse: MessageType<ListStackCopiesResponse>;
+export declare function createListStackCopiesResponse(init?: Partial<ListStackCopiesResponse>): ListStackCopiesResponse;
+export declare function readListStackCopiesResponse(reader: Reader, end: number): ListStackCopiesResponse;
+export declare function writeListStackCopiesResponse(message: ListStackCopiesResponse, writer: Writer): Writer;
+
+/** Each step is safe to repeat. */
+export interface AdvanceStackCopyRequest {
+  readonly stack: string;
+  /** A later copy of that name is left alone. */
+  readonly id: string;
+  readonly step: AdvanceStackCopyRequestStep;
+  /** For LOAD and LOADED: see `AdvanceRebuildRequest`. */
+  readonly name: string;
+  readonly execId: string;
+  readonly formerExecId: string;
+}
+export declare const AdvanceStackCopyRequest: MessageType<AdvanceStackCopyRequest>;
+export declare function createAdvanceStackCopyRequest(init?: Partial<AdvanceStackCopyRequest>): AdvanceStackCopyRequest;
+export declare function readAdvanceStackCopyRequest(reader: Reader, end: number): AdvanceStackCopyRequest;
+export declare function writeAdvanceStackCopyRequest(message: AdvanceStackCopyRequest, writer: Writer): Writer;
+
+/** Stored as the payload of a Resource, from the moment at which the state is restored. */
+export interface Rebuild {
+  readonly phase: RebuildPhase;
+  readonly isRehearsal: boolean;
+  /** The target, and the backup of the state in it. */
+  readonly url: string;
+  readonly state: Backup | undefined;
+  readonly startedAt: Timestamp | undefined;
+  readonly finishedAt: Timestamp | undefined;
+  readonly nodes: readonly FormerNode[];
+  readonly volumes: readonly RebuildVolume[];
+  /** The labels of the floating addresses. The cluster gets them back at the end. */
+  readonly addressLabels: Readonly<Record<string, string>>;
+  /** What the rebuild has done differently from the former swarm, as sentences. */
+  readonly notes: readonly string[];
+  /** The backups of volumes that the user has gone back behind. The next rebuild skips them, too. */
+  readonly undoneBackupIds: readonly string[];
+}
+export declare const Rebuild: MessageType<Rebuild>;
+export declare function createRebuild(init?: Partial<Rebuild>): Rebuild;
+export declare function readRebuild(reader: Reader, end: number): Rebuild;
+export declare function writeRebuild(message: Rebuild, writer: Writer): Writer;
+
+/** A node of the lost swarm. */
+export interface FormerNode {
+  readonly id: string;
+  readonly hostname: string;
+  readonly address: string;
+  readonly isManager: boolean;
+  readonly labels: Readonly<Record<string, string>>;
+  /** It was down when the state was saved. */
+  readonly wasDown: boolean;
+  /** The user's name for the machine that replaces it, and the id of that machine once it has joined. */
+  readonly machine: string;
+  readonly successorId: string;
+}
+export declare const FormerNode: MessageType<FormerNode>;
+export declare function createFormerNode(init?: Partial<FormerNode>): FormerNode;
+export declare function readFormerNode(reader: Reader, end: number): FormerNode;
+export declare function writeFormerNode(message: FormerNode, writer: Writer): Writer;
+
+/** Data that a replica had on a former node. */
+export interface RebuildVolume {
+  /** The path, for the folder of a bind mount. */
+  readonly name: string;
+  readonly nodeId: string;
+  /** The same for volumes that must return together. */
+  readonly group: number;
+  readonly outcome: RebuildVolumeOutcome;
+  readonly backup: Backup | undefined;
+  /** Why it is LOST or LEFT. */
+  readonly reason: string;
+  readonly serviceNames: readonly string[];
+  readonly stack: string;
+  /** The node and the name that its last recovery has chosen. */
+  readonly toNodeId: string;
+  readonly toName: string;
+  /** From `shoal.backup.load`, with the service or replica that runs it. Empty once it has run. */
+  readonly loadCommand: string;
+  readonly loadTask: string;
+  /** Only the successor of its node can use it: its service is global, or its name has that node. */
+  readonly isTied: boolean;
+  /** Its name on a node with a fixed name. Two volumes with the same one need two machines. */
+  readonly commonName: string;
+  /** It is LEFT only because there are too few machines. */
+  readonly isSurplus: boolean;
+  /** The exec of its load command, from before its start. A repeated command asks for its result. */
+  readonly loadExecId: string;
+  /** Its newest backups that are missing or damaged, and newer than `backup`. Each has its `flaw`. */
+  readonly passedOver: readonly Backup[];
+  /** Its tasks give it the files of a carried path if it starts empty. */
+  readonly getsFiles: boolean;
+}
+export declare const RebuildVolume: MessageType<RebuildVolume>;
+export declare function createRebuildVolume(init?: Partial<RebuildVolume>): RebuildVolume;
+export declare function readRebuildVolume(reader: Reader, end: number): RebuildVolume;
+export declare function writeRebuildVolume(message: RebuildVolume, writer: Writer): Writer;
+
+export interface GetRebuildRequest {
+}
+export declare const GetRebuildRequest: MessageType<GetRebuildRequest>;
+export declare function createGetRebuildRequest(init?: Partial<GetRebuildRequest>): GetRebuildRequest;
+export declare function readGetRebuildRequest(reader: Reader, end: number): GetRebuildRequest;
+export declare function writeGetRebuildRequest(message: GetRebuildRequest, writer: Writer): Writer;
+
+/** Each step is safe to repeat. */
+export interface AdvanceRebuildRequest {
+  readonly step: AdvanceRebuildRequestStep;
+  /** For PLAN: machines by the name or id of a former node. For REPLACE: ids of nodes by machine. */
+  readonly machines: Readonly<Record<string, string>>;
+  /** For IMAGE, LOAD and LOADED. */
+  readonly name: string;
+  /** For PLAN: the names of volumes that the user goes on without. */
+  readonly skippedVolumes: readonly string[];
+  /** For START: volumes without a backup may start empty. */
+  readonly allowsEmpty: boolean;
+  /** For LOAD, which is refused unless the volume still has the former exec. Either may be empty. */
+  readonly execId: string;
+  readonly formerExecId: string;
+}
+export declare const AdvanceRebuildRequest: MessageType<AdvanceRebuildRequest>;
+export declare function createAdvanceRebuildRequest(init?: Partial<AdvanceRebuildRequest>): AdvanceRebuildRequest;
+export declare function readAdvanceRebuildRequest(reader: Reader, end: number): AdvanceRebuildRequest;
+export declare function writeAdvanceRebuildRequest(message: AdvanceRebuildRequest, writer: Writer): Writer;
+
+export interface RebuildStatus {
+  readonly rebuild: Rebuild | undefined;
+  /** The images that return from a target, with their digests. */
+  readonly images: readonly string[];
+  /** The recoveries that are open. */
+  readonly operations: readonly VolumeOperationStatus[];
+  /** The volumes whose load commands must run before the rebuild finishes. */
+  readonly loads: readonly RebuildVolume[];
+  /** What only a person can do, as sentences. */
+  readonly nextSteps: readonly string[];
+  /** The names of the volumes that are LEFT, and for which a task will wait. */
+  readonly awaited: readonly string[];
+}
+export declare const RebuildStatus: MessageType<RebuildStatus>;
+export declare function createRebuildStatus(init?: Partial<RebuildStatus>): RebuildStatus;
+export declare function readRebuildStatus(reader: Reader, end: number): RebuildStatus;
+export declare function writeRebuildStatus(message: RebuildStatus, writer: Writer): Writer;
+
 /** One run of `stack deploy` or `rollback`, or of a pushed commit. Stored as the payload of a Resource. It gets its number before its first change. The revisions of the services that it changed have that number in their mark. */
 export interface Deployment {
   readonly stack: string;
@@ -4581,6 +4854,10 @@ export interface Service {
   readonly unaskedLosses: readonly UnaskedLoss[];
   /** Shoal only. Set while the requests of routes may need the service. */
   readonly upstream: UpstreamStatus | undefined;
+  /** Shoal only. The `StackCopy` that owns it. */
+  readonly copyId: string;
+  /** Shoal only. It has no tasks, because its copy has yet to restore the volumes. */
+  readonly awaitsData: boolean;
 }
 export declare const Service: MessageType<Service>;
 export declare function createService(init?: Partial<Service>): Service;
@@ -4753,10 +5030,12 @@ export interface Task {
   readonly stoppedFor: string;
   /** Shoal only. Set if a stop-first update prepares the task while the old one still runs. */
   readonly replacement: TaskReplacement | undefined;
-  /** Shoal only. Set with the assignment in a rehearsal. The container reaches only the swarm's overlays. */
+  /** Shoal only. Set with the assignment in a rehearsal or a copy. The container reaches only its overlays. */
   readonly isIsolated: boolean;
   /** Shoal only. Set if the requests of routes may need the task. Its node then reports its listeners. Nodes before version 0.7.0 ignore it. */
   readonly upstream: TaskUpstream | undefined;
+  /** Shoal only. The `StackCopy` that owns it. */
+  readonly copyId: string;
 }
 export declare const Task: MessageType<Task>;
 export declare function createTask(init?: Partial<Task>): Task;
@@ -4826,6 +5105,8 @@ export interface Network {
   /** The network is deleted once nothing is attached to it any more. */
   readonly pendingDelete: boolean;
   readonly extra: Any | undefined;
+  /** Shoal only. The `StackCopy` that owns it. */
+  readonly copyId: string;
 }
 export declare const Network: MessageType<Network>;
 export declare function createNetwork(init?: Partial<Network>): Network;
@@ -4871,6 +5152,8 @@ export interface Secret {
   readonly spec: SecretSpec | undefined;
   /** Created by the cluster for itself, and never in a response. */
   readonly internal: boolean;
+  /** Shoal only. The `StackCopy` that owns it. */
+  readonly copyId: string;
 }
 export declare const Secret: MessageType<Secret>;
 export declare function createSecret(init?: Partial<Secret>): Secret;
@@ -4882,6 +5165,8 @@ export interface Config {
   readonly id: string;
   readonly meta: Meta | undefined;
   readonly spec: ConfigSpec | undefined;
+  /** Shoal only. The `StackCopy` that owns it. */
+  readonly copyId: string;
 }
 export declare const Config: MessageType<Config>;
 export declare function createConfig(init?: Partial<Config>): Config;
@@ -5198,11 +5483,27 @@ export interface JobSchedule {
   readonly recentSkips: readonly boolean[];
   /** When the last run ended of which all tasks completed. */
   readonly succeededAt: Timestamp | undefined;
+  /** Only for the job of a drill. */
+  readonly drill: DrillResult | undefined;
 }
 export declare const JobSchedule: MessageType<JobSchedule>;
 export declare function createJobSchedule(init?: Partial<JobSchedule>): JobSchedule;
 export declare function readJobSchedule(reader: Reader, end: number): JobSchedule;
 export declare function writeJobSchedule(message: JobSchedule, writer: Writer): Writer;
+
+export interface DrillResult {
+  /** Why the last drill has failed. Empty if it has passed. */
+  readonly error: string;
+  /** Of the last drill that has passed: the time until its services ran, and the age of its oldest data. */
+  readonly restoreMs: number;
+  readonly dataAgeMs: number;
+  /** How many leaders have begun the current one. */
+  readonly attempts: number;
+}
+export declare const DrillResult: MessageType<DrillResult>;
+export declare function createDrillResult(init?: Partial<DrillResult>): DrillResult;
+export declare function readDrillResult(reader: Reader, end: number): DrillResult;
+export declare function writeDrillResult(message: DrillResult, writer: Writer): Writer;
 
 /** The state of a volume on one node. */
 export interface VolumePublishStatus {
@@ -6385,129 +6686,6 @@ export declare function createEndSessionResponse(init?: Partial<EndSessionRespon
 export declare function readEndSessionResponse(reader: Reader, end: number): EndSessionResponse;
 export declare function writeEndSessionResponse(message: EndSessionResponse, writer: Writer): Writer;
 
-/** Stored as the payload of a Resource, from the moment at which the state is restored. */
-export interface Rebuild {
-  readonly phase: RebuildPhase;
-  readonly isRehearsal: boolean;
-  /** The target, and the backup of the state in it. */
-  readonly url: string;
-  readonly state: Backup | undefined;
-  readonly startedAt: Timestamp | undefined;
-  readonly finishedAt: Timestamp | undefined;
-  readonly nodes: readonly FormerNode[];
-  readonly volumes: readonly RebuildVolume[];
-  /** The labels of the floating addresses. The cluster gets them back at the end. */
-  readonly addressLabels: Readonly<Record<string, string>>;
-  /** What the rebuild has done differently from the former swarm, as sentences. */
-  readonly notes: readonly string[];
-  /** The backups of volumes that the user has gone back behind. The next rebuild skips them, too. */
-  readonly undoneBackupIds: readonly string[];
-}
-export declare const Rebuild: MessageType<Rebuild>;
-export declare function createRebuild(init?: Partial<Rebuild>): Rebuild;
-export declare function readRebuild(reader: Reader, end: number): Rebuild;
-export declare function writeRebuild(message: Rebuild, writer: Writer): Writer;
-
-/** A node of the lost swarm. */
-export interface FormerNode {
-  readonly id: string;
-  readonly hostname: string;
-  readonly address: string;
-  readonly isManager: boolean;
-  readonly labels: Readonly<Record<string, string>>;
-  /** It was down when the state was saved. */
-  readonly wasDown: boolean;
-  /** The user's name for the machine that replaces it, and the id of that machine once it has joined. */
-  readonly machine: string;
-  readonly successorId: string;
-}
-export declare const FormerNode: MessageType<FormerNode>;
-export declare function createFormerNode(init?: Partial<FormerNode>): FormerNode;
-export declare function readFormerNode(reader: Reader, end: number): FormerNode;
-export declare function writeFormerNode(message: FormerNode, writer: Writer): Writer;
-
-/** Data that a replica had on a former node. */
-export interface RebuildVolume {
-  /** The path, for the folder of a bind mount. */
-  readonly name: string;
-  readonly nodeId: string;
-  /** The same for volumes that must return together. */
-  readonly group: number;
-  readonly outcome: RebuildVolumeOutcome;
-  readonly backup: Backup | undefined;
-  /** Why it is LOST or LEFT. */
-  readonly reason: string;
-  readonly serviceNames: readonly string[];
-  readonly stack: string;
-  /** The node and the name that its last recovery has chosen. */
-  readonly toNodeId: string;
-  readonly toName: string;
-  /** From `shoal.backup.load`, with the service or replica that runs it. Empty once it has run. */
-  readonly loadCommand: string;
-  readonly loadTask: string;
-  /** Only the successor of its node can use it: its service is global, or its name has that node. */
-  readonly isTied: boolean;
-  /** Its name on a node with a fixed name. Two volumes with the same one need two machines. */
-  readonly commonName: string;
-  /** It is LEFT only because there are too few machines. */
-  readonly isSurplus: boolean;
-  /** The exec of its load command, from before its start. A repeated command asks for its result. */
-  readonly loadExecId: string;
-  /** Its newest backups that are missing or damaged, and newer than `backup`. Each has its `flaw`. */
-  readonly passedOver: readonly Backup[];
-  /** Its tasks give it the files of a carried path if it starts empty. */
-  readonly getsFiles: boolean;
-}
-export declare const RebuildVolume: MessageType<RebuildVolume>;
-export declare function createRebuildVolume(init?: Partial<RebuildVolume>): RebuildVolume;
-export declare function readRebuildVolume(reader: Reader, end: number): RebuildVolume;
-export declare function writeRebuildVolume(message: RebuildVolume, writer: Writer): Writer;
-
-export interface GetRebuildRequest {
-}
-export declare const GetRebuildRequest: MessageType<GetRebuildRequest>;
-export declare function createGetRebuildRequest(init?: Partial<GetRebuildRequest>): GetRebuildRequest;
-export declare function readGetRebuildRequest(reader: Reader, end: number): GetRebuildRequest;
-export declare function writeGetRebuildRequest(message: GetRebuildRequest, writer: Writer): Writer;
-
-/** Each step is safe to repeat. */
-export interface AdvanceRebuildRequest {
-  readonly step: AdvanceRebuildRequestStep;
-  /** For PLAN: machines by the name or id of a former node. For REPLACE: ids of nodes by machine. */
-  readonly machines: Readonly<Record<string, string>>;
-  /** For IMAGE, LOAD and LOADED. */
-  readonly name: string;
-  /** For PLAN: the names of volumes that the user goes on without. */
-  readonly skippedVolumes: readonly string[];
-  /** For START: volumes without a backup may start empty. */
-  readonly allowsEmpty: boolean;
-  /** For LOAD, which is refused unless the volume still has the former exec. Either may be empty. */
-  readonly execId: string;
-  readonly formerExecId: string;
-}
-export declare const AdvanceRebuildRequest: MessageType<AdvanceRebuildRequest>;
-export declare function createAdvanceRebuildRequest(init?: Partial<AdvanceRebuildRequest>): AdvanceRebuildRequest;
-export declare function readAdvanceRebuildRequest(reader: Reader, end: number): AdvanceRebuildRequest;
-export declare function writeAdvanceRebuildRequest(message: AdvanceRebuildRequest, writer: Writer): Writer;
-
-export interface RebuildStatus {
-  readonly rebuild: Rebuild | undefined;
-  /** The images that return from a target, with their digests. */
-  readonly images: readonly string[];
-  /** The recoveries that are open. */
-  readonly operations: readonly VolumeOperationStatus[];
-  /** The volumes whose load commands must run before the rebuild finishes. */
-  readonly loads: readonly RebuildVolume[];
-  /** What only a person can do, as sentences. */
-  readonly nextSteps: readonly string[];
-  /** The names of the volumes that are LEFT, and for which a task will wait. */
-  readonly awaited: readonly string[];
-}
-export declare const RebuildStatus: MessageType<RebuildStatus>;
-export declare function createRebuildStatus(init?: Partial<RebuildStatus>): RebuildStatus;
-export declare function readRebuildStatus(reader: Reader, end: number): RebuildStatus;
-export declare function writeRebuildStatus(message: RebuildStatus, writer: Writer): Writer;
-
 /** One entry of the managers' log. It contains the results of a leader's transactions, so that followers only need to copy them into their tables. */
 export interface InternalRaftRequest {
   /** Identifies this entry among those of the same proposer. */
@@ -7378,6 +7556,9 @@ export declare const ControlService: {
     readonly getBackup: Method<RestoreBackupRequest, GetBackupResponse, false, false>;
     readonly getRebuild: Method<GetRebuildRequest, RebuildStatus, false, false>;
     readonly advanceRebuild: Method<AdvanceRebuildRequest, RebuildStatus, false, false>;
+    readonly copyStack: Method<CopyStackRequest, StackCopyStatus, false, false>;
+    readonly listStackCopies: Method<ListStackCopiesRequest, ListStackCopiesResponse, false, false>;
+    readonly advanceStackCopy: Method<AdvanceStackCopyRequest, StackCopyStatus, false, false>;
     readonly recordAudit: Method<RecordAuditRequest, RecordAuditResponse, false, false>;
   };
 };

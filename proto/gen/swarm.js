@@ -265,6 +265,48 @@ export const UpdateServiceRequestRegistryAuthFrom = /* @__PURE__ */ globalThis.O
   PREVIOUS_SPEC: 1,
 });
 
+export const StackCopyPhase = /* @__PURE__ */ globalThis.Object.freeze({
+  CLONING: 0,
+  RESTORING: 1,
+  STARTING: 2,
+  READY: 3,
+  REMOVING: 4,
+});
+
+export const AdvanceStackCopyRequestStep = /* @__PURE__ */ globalThis.Object.freeze({
+  LOAD: 0,
+  LOADED: 1,
+  FINISH: 2,
+  REMOVE: 3,
+});
+
+export const RebuildPhase = /* @__PURE__ */ globalThis.Object.freeze({
+  RESTORING: 0,
+  STARTING: 1,
+  FINISHED: 2,
+});
+
+export const RebuildVolumeOutcome = /* @__PURE__ */ globalThis.Object.freeze({
+  DUE: 0,
+  RESTORED: 1,
+  KEPT: 2,
+  DISPOSABLE: 3,
+  LOST: 4,
+  LEFT: 5,
+  CARRIED: 6,
+});
+
+export const AdvanceRebuildRequestStep = /* @__PURE__ */ globalThis.Object.freeze({
+  PLAN: 0,
+  REPLACE: 1,
+  IMAGE: 2,
+  RECOVER: 3,
+  START: 4,
+  LOADED: 5,
+  FINISH: 6,
+  LOAD: 7,
+});
+
 export const DeploymentState = /* @__PURE__ */ globalThis.Object.freeze({
   RUNNING: 0,
   SUCCEEDED: 1,
@@ -385,33 +427,6 @@ export const EndedLogins = /* @__PURE__ */ globalThis.Object.freeze({
   WITHOUT_ADDRESS: 2,
   ALL_FOR_CLAIM: 3,
   ALL_FOR_LIMIT: 5,
-});
-
-export const RebuildPhase = /* @__PURE__ */ globalThis.Object.freeze({
-  RESTORING: 0,
-  STARTING: 1,
-  FINISHED: 2,
-});
-
-export const RebuildVolumeOutcome = /* @__PURE__ */ globalThis.Object.freeze({
-  DUE: 0,
-  RESTORED: 1,
-  KEPT: 2,
-  DISPOSABLE: 3,
-  LOST: 4,
-  LEFT: 5,
-  CARRIED: 6,
-});
-
-export const AdvanceRebuildRequestStep = /* @__PURE__ */ globalThis.Object.freeze({
-  PLAN: 0,
-  REPLACE: 1,
-  IMAGE: 2,
-  RECOVER: 3,
-  START: 4,
-  LOADED: 5,
-  FINISH: 6,
-  LOAD: 7,
 });
 
 export const StoreActionKind = /* @__PURE__ */ globalThis.Object.freeze({
@@ -917,7 +932,7 @@ export function readMuteAlertsResponse(r, end) {
 export const MuteAlertsResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.MuteAlertsResponse', createMuteAlertsResponse, writeMuteAlertsResponse, readMuteAlertsResponse);
 
 export function createProblem(init) {
-  return { id: '', kind: '', severity: 0, objectType: '', objectName: '', nodeId: '', serviceId: '', stack: '', since: undefined, cause: '', remedy: '', command: '', rootId: '', calmMs: 0, isCalm: false, ...init };
+  return { id: '', kind: '', severity: 0, objectType: '', objectName: '', nodeId: '', serviceId: '', stack: '', since: undefined, cause: '', remedy: '', command: '', rootId: '', calmMs: 0, isCalm: false, isOfCopy: false, ...init };
 }
 export function writeProblem(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -935,6 +950,7 @@ export function writeProblem(m, w) {
   if (m.rootId !== '') w.uint32(106).string(m.rootId);
   if (m.calmMs !== 0) w.uint32(112).uint32(m.calmMs);
   if (m.isCalm !== false) w.uint32(120).bool(m.isCalm);
+  if (m.isOfCopy !== false) w.uint32(128).bool(m.isOfCopy);
   return w;
 }
 export function readProblem(r, end) {
@@ -1000,6 +1016,10 @@ export function readProblem(r, end) {
       }
       case 15: {
         m.isCalm = r.bool();
+        break;
+      }
+      case 16: {
+        m.isOfCopy = r.bool();
         break;
       }
       default:
@@ -1941,13 +1961,14 @@ export function readGetBackupStatusRequest(r, end) {
 export const GetBackupStatusRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetBackupStatusRequest', createGetBackupStatusRequest, writeGetBackupStatusRequest, readGetBackupStatusRequest);
 
 export function createBackupStatus(init) {
-  return { targets: emptyList, volumes: emptyList, omissions: emptyList, conditions: emptyList, ...init };
+  return { targets: emptyList, volumes: emptyList, omissions: emptyList, conditions: emptyList, drills: emptyList, ...init };
 }
 export function writeBackupStatus(m, w) {
   if (m.targets !== emptyList) for (const v of m.targets) writeBackupTargetStatus(v, w.uint32(10).fork()).ldelim();
   if (m.volumes !== emptyList) for (const v of m.volumes) writeVolumeBackupStatus(v, w.uint32(18).fork()).ldelim();
   if (m.omissions !== emptyList) for (const v of m.omissions) writeBackupOmission(v, w.uint32(26).fork()).ldelim();
   if (m.conditions !== emptyList) for (const v of m.conditions) w.uint32(34).string(v);
+  if (m.drills !== emptyList) for (const v of m.drills) writeDrillStatus(v, w.uint32(42).fork()).ldelim();
   return w;
 }
 export function readBackupStatus(r, end) {
@@ -1969,6 +1990,10 @@ export function readBackupStatus(r, end) {
       }
       case 4: {
         m.conditions = withElement(m.conditions, r.string());
+        break;
+      }
+      case 5: {
+        m.drills = withElement(m.drills, readDrillStatus(r, readEnd(r)));
         break;
       }
       default:
@@ -2399,6 +2424,65 @@ export function readGetBackupResponse(r, end) {
 }
 export const GetBackupResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetBackupResponse', createGetBackupResponse, writeGetBackupResponse, readGetBackupResponse);
 
+export function createDrillStatus(init) {
+  return { serviceName: '', stack: '', schedule: '', nextAt: undefined, passedAt: undefined, restoreMs: 0, dataAgeMs: 0, warning: '', ...init };
+}
+export function writeDrillStatus(m, w) {
+  if (m.serviceName !== '') w.uint32(10).string(m.serviceName);
+  if (m.stack !== '') w.uint32(18).string(m.stack);
+  if (m.schedule !== '') w.uint32(26).string(m.schedule);
+  if (m.nextAt !== undefined) writeTimestamp(m.nextAt, w.uint32(34).fork()).ldelim();
+  if (m.passedAt !== undefined) writeTimestamp(m.passedAt, w.uint32(42).fork()).ldelim();
+  if (m.restoreMs !== 0) writeUint64(w.uint32(48), m.restoreMs);
+  if (m.dataAgeMs !== 0) writeUint64(w.uint32(56), m.dataAgeMs);
+  if (m.warning !== '') w.uint32(66).string(m.warning);
+  return w;
+}
+export function readDrillStatus(r, end) {
+  const m = createDrillStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceName = r.string();
+        break;
+      }
+      case 2: {
+        m.stack = r.string();
+        break;
+      }
+      case 3: {
+        m.schedule = r.string();
+        break;
+      }
+      case 4: {
+        m.nextAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.passedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.restoreMs = readUint64(r);
+        break;
+      }
+      case 7: {
+        m.dataAgeMs = readUint64(r);
+        break;
+      }
+      case 8: {
+        m.warning = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const DrillStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.DrillStatus', createDrillStatus, writeDrillStatus, readDrillStatus);
+
 export function createTrackedVolume(init) {
   return { id: '', name: '', nodeId: '', hostname: '', generation: 0, isAdopted: false, isRetired: false, formerCopies: emptyList, lastBackup: undefined, backupError: '', backupDueAt: undefined, createdAt: undefined, isReported: false, abandonedGeneration: 0, backupPeers: undefined, isBackupMissing: false, failedUploadIds: emptyList, twinNodeIds: emptyList, ...init };
 }
@@ -2750,7 +2834,7 @@ export function readBackup(r, end) {
 export const Backup = /* @__PURE__ */ messageType('docker.swarmkit.v1.Backup', createBackup, writeBackup, readBackup);
 
 export function createVolumeOperation(init) {
-  return { id: '', kind: 0, phase: 0, volumes: emptyList, fromNodeId: '', fromHostname: '', toNodeId: '', toHostname: '', isRecovery: false, target: '', quiesce: '', before: '', error: '', isDrain: false, createdAt: undefined, endedAt: undefined, attempts: 0, notes: emptyList, capturedAt: undefined, stack: '', isCancelled: false, isManual: false, beforeService: '', ...init };
+  return { id: '', kind: 0, phase: 0, volumes: emptyList, fromNodeId: '', fromHostname: '', toNodeId: '', toHostname: '', isRecovery: false, target: '', quiesce: '', before: '', error: '', isDrain: false, createdAt: undefined, endedAt: undefined, attempts: 0, notes: emptyList, capturedAt: undefined, stack: '', isCancelled: false, isManual: false, beforeService: '', copyId: '', ...init };
 }
 export function writeVolumeOperation(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -2776,6 +2860,7 @@ export function writeVolumeOperation(m, w) {
   if (m.isCancelled !== false) w.uint32(168).bool(m.isCancelled);
   if (m.isManual !== false) w.uint32(9040).bool(m.isManual);
   if (m.beforeService !== '') w.uint32(9050).string(m.beforeService);
+  if (m.copyId !== '') w.uint32(9682).string(m.copyId);
   return w;
 }
 export function readVolumeOperation(r, end) {
@@ -2873,6 +2958,10 @@ export function readVolumeOperation(r, end) {
       }
       case 1131: {
         m.beforeService = r.string();
+        break;
+      }
+      case 1210: {
+        m.copyId = r.string();
         break;
       }
       default:
@@ -4388,7 +4477,7 @@ export function readNodeRuntime(r, end) {
 export const NodeRuntime = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeRuntime', createNodeRuntime, writeNodeRuntime, readNodeRuntime);
 
 export function createVolumeSupport(init) {
-  return { rsyncVersion: '', resticVersion: '', operationIds: emptyList, rsyncError: '', resticError: '', ...init };
+  return { rsyncVersion: '', resticVersion: '', operationIds: emptyList, rsyncError: '', resticError: '', copyIds: emptyList, ...init };
 }
 export function writeVolumeSupport(m, w) {
   if (m.rsyncVersion !== '') w.uint32(10).string(m.rsyncVersion);
@@ -4396,6 +4485,7 @@ export function writeVolumeSupport(m, w) {
   if (m.operationIds !== emptyList) for (const v of m.operationIds) w.uint32(26).string(v);
   if (m.rsyncError !== '') w.uint32(34).string(m.rsyncError);
   if (m.resticError !== '') w.uint32(42).string(m.resticError);
+  if (m.copyIds !== emptyList) for (const v of m.copyIds) w.uint32(50).string(v);
   return w;
 }
 export function readVolumeSupport(r, end) {
@@ -4421,6 +4511,10 @@ export function readVolumeSupport(r, end) {
       }
       case 5: {
         m.resticError = r.string();
+        break;
+      }
+      case 6: {
+        m.copyIds = withElement(m.copyIds, r.string());
         break;
       }
       default:
@@ -10999,6 +11093,745 @@ export function readKeyRotation(r, end) {
 }
 export const KeyRotation = /* @__PURE__ */ messageType('docker.swarmkit.v1.KeyRotation', createKeyRotation, writeKeyRotation, readKeyRotation);
 
+export function createStackCopy(init) {
+  return { id: '', phase: 0, stack: '', source: '', creator: '', createdAt: undefined, readyAt: undefined, expiresAt: undefined, volumes: emptyList, operationIds: emptyList, secrets: emptyList, configs: emptyList, hosts: emptyList, serviceNames: emptyList, notes: emptyList, drillJobId: '', ...init };
+}
+export function writeStackCopy(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.phase !== 0) w.uint32(16).int32(m.phase);
+  if (m.stack !== '') w.uint32(26).string(m.stack);
+  if (m.source !== '') w.uint32(34).string(m.source);
+  if (m.creator !== '') w.uint32(42).string(m.creator);
+  if (m.createdAt !== undefined) writeTimestamp(m.createdAt, w.uint32(50).fork()).ldelim();
+  if (m.readyAt !== undefined) writeTimestamp(m.readyAt, w.uint32(58).fork()).ldelim();
+  if (m.expiresAt !== undefined) writeTimestamp(m.expiresAt, w.uint32(66).fork()).ldelim();
+  if (m.volumes !== emptyList) for (const v of m.volumes) writeRebuildVolume(v, w.uint32(74).fork()).ldelim();
+  if (m.operationIds !== emptyList) for (const v of m.operationIds) w.uint32(82).string(v);
+  if (m.secrets !== emptyList) for (const v of m.secrets) writeCopiedData(v, w.uint32(90).fork()).ldelim();
+  if (m.configs !== emptyList) for (const v of m.configs) writeCopiedData(v, w.uint32(98).fork()).ldelim();
+  if (m.hosts !== emptyList) for (const v of m.hosts) w.uint32(106).string(v);
+  if (m.serviceNames !== emptyList) for (const v of m.serviceNames) w.uint32(114).string(v);
+  if (m.notes !== emptyList) for (const v of m.notes) w.uint32(122).string(v);
+  if (m.drillJobId !== '') w.uint32(130).string(m.drillJobId);
+  return w;
+}
+export function readStackCopy(r, end) {
+  const m = createStackCopy();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.phase = r.int32();
+        break;
+      }
+      case 3: {
+        m.stack = r.string();
+        break;
+      }
+      case 4: {
+        m.source = r.string();
+        break;
+      }
+      case 5: {
+        m.creator = r.string();
+        break;
+      }
+      case 6: {
+        m.createdAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 7: {
+        m.readyAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 8: {
+        m.expiresAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 9: {
+        m.volumes = withElement(m.volumes, readRebuildVolume(r, readEnd(r)));
+        break;
+      }
+      case 10: {
+        m.operationIds = withElement(m.operationIds, r.string());
+        break;
+      }
+      case 11: {
+        m.secrets = withElement(m.secrets, readCopiedData(r, readEnd(r)));
+        break;
+      }
+      case 12: {
+        m.configs = withElement(m.configs, readCopiedData(r, readEnd(r)));
+        break;
+      }
+      case 13: {
+        m.hosts = withElement(m.hosts, r.string());
+        break;
+      }
+      case 14: {
+        m.serviceNames = withElement(m.serviceNames, r.string());
+        break;
+      }
+      case 15: {
+        m.notes = withElement(m.notes, r.string());
+        break;
+      }
+      case 16: {
+        m.drillJobId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StackCopy = /* @__PURE__ */ messageType('docker.swarmkit.v1.StackCopy', createStackCopy, writeStackCopy, readStackCopy);
+
+export function createCopiedData(init) {
+  return { sourceName: '', id: '', name: '', ...init };
+}
+export function writeCopiedData(m, w) {
+  if (m.sourceName !== '') w.uint32(10).string(m.sourceName);
+  if (m.id !== '') w.uint32(18).string(m.id);
+  if (m.name !== '') w.uint32(26).string(m.name);
+  return w;
+}
+export function readCopiedData(r, end) {
+  const m = createCopiedData();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.sourceName = r.string();
+        break;
+      }
+      case 2: {
+        m.id = r.string();
+        break;
+      }
+      case 3: {
+        m.name = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CopiedData = /* @__PURE__ */ messageType('docker.swarmkit.v1.CopiedData', createCopiedData, writeCopiedData, readCopiedData);
+
+export function createCopyStackRequest(init) {
+  return { source: '', stack: '', lifetimeMs: 0, allowsEmpty: false, isDryRun: false, drillJobId: '', ...init };
+}
+export function writeCopyStackRequest(m, w) {
+  if (m.source !== '') w.uint32(10).string(m.source);
+  if (m.stack !== '') w.uint32(18).string(m.stack);
+  if (m.lifetimeMs !== 0) writeUint64(w.uint32(24), m.lifetimeMs);
+  if (m.allowsEmpty !== false) w.uint32(32).bool(m.allowsEmpty);
+  if (m.isDryRun !== false) w.uint32(40).bool(m.isDryRun);
+  if (m.drillJobId !== '') w.uint32(50).string(m.drillJobId);
+  return w;
+}
+export function readCopyStackRequest(r, end) {
+  const m = createCopyStackRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.source = r.string();
+        break;
+      }
+      case 2: {
+        m.stack = r.string();
+        break;
+      }
+      case 3: {
+        m.lifetimeMs = readUint64(r);
+        break;
+      }
+      case 4: {
+        m.allowsEmpty = r.bool();
+        break;
+      }
+      case 5: {
+        m.isDryRun = r.bool();
+        break;
+      }
+      case 6: {
+        m.drillJobId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const CopyStackRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.CopyStackRequest', createCopyStackRequest, writeCopyStackRequest, readCopyStackRequest);
+
+export function createStackCopyStatus(init) {
+  return { copy: undefined, operations: emptyList, loads: emptyList, sourceSecrets: emptyList, hostnames: emptyMap, ...init };
+}
+export function writeStackCopyStatus(m, w) {
+  if (m.copy !== undefined) writeStackCopy(m.copy, w.uint32(10).fork()).ldelim();
+  if (m.operations !== emptyList) for (const v of m.operations) writeVolumeOperationStatus(v, w.uint32(18).fork()).ldelim();
+  if (m.loads !== emptyList) for (const v of m.loads) writeRebuildVolume(v, w.uint32(26).fork()).ldelim();
+  if (m.sourceSecrets !== emptyList) for (const v of m.sourceSecrets) w.uint32(34).string(v);
+  if (m.hostnames !== emptyMap) for (const k of globalThis.Object.keys(m.hostnames)) {
+    w.uint32(42).fork().uint32(10).string(k);
+    w.uint32(18).string(m.hostnames[k]);
+    w.ldelim();
+  }
+  return w;
+}
+export function readStackCopyStatus(r, end) {
+  const m = createStackCopyStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.copy = readStackCopy(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.operations = withElement(m.operations, readVolumeOperationStatus(r, readEnd(r)));
+        break;
+      }
+      case 3: {
+        m.loads = withElement(m.loads, readRebuildVolume(r, readEnd(r)));
+        break;
+      }
+      case 4: {
+        m.sourceSecrets = withElement(m.sourceSecrets, r.string());
+        break;
+      }
+      case 5: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.hostnames = withEntry(m.hostnames, key, value);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StackCopyStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.StackCopyStatus', createStackCopyStatus, writeStackCopyStatus, readStackCopyStatus);
+
+export function createListStackCopiesRequest(init) {
+  return { stack: '', ...init };
+}
+export function writeListStackCopiesRequest(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  return w;
+}
+export function readListStackCopiesRequest(r, end) {
+  const m = createListStackCopiesRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stack = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListStackCopiesRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListStackCopiesRequest', createListStackCopiesRequest, writeListStackCopiesRequest, readListStackCopiesRequest);
+
+export function createListStackCopiesResponse(init) {
+  return { copies: emptyList, ...init };
+}
+export function writeListStackCopiesResponse(m, w) {
+  if (m.copies !== emptyList) for (const v of m.copies) writeStackCopyStatus(v, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readListStackCopiesResponse(r, end) {
+  const m = createListStackCopiesResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.copies = withElement(m.copies, readStackCopyStatus(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListStackCopiesResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListStackCopiesResponse', createListStackCopiesResponse, writeListStackCopiesResponse, readListStackCopiesResponse);
+
+export function createAdvanceStackCopyRequest(init) {
+  return { stack: '', id: '', step: 0, name: '', execId: '', formerExecId: '', ...init };
+}
+export function writeAdvanceStackCopyRequest(m, w) {
+  if (m.stack !== '') w.uint32(10).string(m.stack);
+  if (m.id !== '') w.uint32(18).string(m.id);
+  if (m.step !== 0) w.uint32(24).int32(m.step);
+  if (m.name !== '') w.uint32(34).string(m.name);
+  if (m.execId !== '') w.uint32(42).string(m.execId);
+  if (m.formerExecId !== '') w.uint32(50).string(m.formerExecId);
+  return w;
+}
+export function readAdvanceStackCopyRequest(r, end) {
+  const m = createAdvanceStackCopyRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.stack = r.string();
+        break;
+      }
+      case 2: {
+        m.id = r.string();
+        break;
+      }
+      case 3: {
+        m.step = r.int32();
+        break;
+      }
+      case 4: {
+        m.name = r.string();
+        break;
+      }
+      case 5: {
+        m.execId = r.string();
+        break;
+      }
+      case 6: {
+        m.formerExecId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AdvanceStackCopyRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.AdvanceStackCopyRequest', createAdvanceStackCopyRequest, writeAdvanceStackCopyRequest, readAdvanceStackCopyRequest);
+
+export function createRebuild(init) {
+  return { phase: 0, isRehearsal: false, url: '', state: undefined, startedAt: undefined, finishedAt: undefined, nodes: emptyList, volumes: emptyList, addressLabels: emptyMap, notes: emptyList, undoneBackupIds: emptyList, ...init };
+}
+export function writeRebuild(m, w) {
+  if (m.phase !== 0) w.uint32(8).int32(m.phase);
+  if (m.isRehearsal !== false) w.uint32(16).bool(m.isRehearsal);
+  if (m.url !== '') w.uint32(26).string(m.url);
+  if (m.state !== undefined) writeBackup(m.state, w.uint32(34).fork()).ldelim();
+  if (m.startedAt !== undefined) writeTimestamp(m.startedAt, w.uint32(42).fork()).ldelim();
+  if (m.finishedAt !== undefined) writeTimestamp(m.finishedAt, w.uint32(50).fork()).ldelim();
+  if (m.nodes !== emptyList) for (const v of m.nodes) writeFormerNode(v, w.uint32(58).fork()).ldelim();
+  if (m.volumes !== emptyList) for (const v of m.volumes) writeRebuildVolume(v, w.uint32(66).fork()).ldelim();
+  if (m.addressLabels !== emptyMap) for (const k of globalThis.Object.keys(m.addressLabels)) {
+    w.uint32(74).fork().uint32(10).string(k);
+    w.uint32(18).string(m.addressLabels[k]);
+    w.ldelim();
+  }
+  if (m.notes !== emptyList) for (const v of m.notes) w.uint32(82).string(v);
+  if (m.undoneBackupIds !== emptyList) for (const v of m.undoneBackupIds) w.uint32(90).string(v);
+  return w;
+}
+export function readRebuild(r, end) {
+  const m = createRebuild();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.phase = r.int32();
+        break;
+      }
+      case 2: {
+        m.isRehearsal = r.bool();
+        break;
+      }
+      case 3: {
+        m.url = r.string();
+        break;
+      }
+      case 4: {
+        m.state = readBackup(r, readEnd(r));
+        break;
+      }
+      case 5: {
+        m.startedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.finishedAt = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 7: {
+        m.nodes = withElement(m.nodes, readFormerNode(r, readEnd(r)));
+        break;
+      }
+      case 8: {
+        m.volumes = withElement(m.volumes, readRebuildVolume(r, readEnd(r)));
+        break;
+      }
+      case 9: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.addressLabels = withEntry(m.addressLabels, key, value);
+        break;
+      }
+      case 10: {
+        m.notes = withElement(m.notes, r.string());
+        break;
+      }
+      case 11: {
+        m.undoneBackupIds = withElement(m.undoneBackupIds, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Rebuild = /* @__PURE__ */ messageType('docker.swarmkit.v1.Rebuild', createRebuild, writeRebuild, readRebuild);
+
+export function createFormerNode(init) {
+  return { id: '', hostname: '', address: '', isManager: false, labels: emptyMap, wasDown: false, machine: '', successorId: '', ...init };
+}
+export function writeFormerNode(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.hostname !== '') w.uint32(18).string(m.hostname);
+  if (m.address !== '') w.uint32(26).string(m.address);
+  if (m.isManager !== false) w.uint32(32).bool(m.isManager);
+  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
+    w.uint32(42).fork().uint32(10).string(k);
+    w.uint32(18).string(m.labels[k]);
+    w.ldelim();
+  }
+  if (m.wasDown !== false) w.uint32(48).bool(m.wasDown);
+  if (m.machine !== '') w.uint32(58).string(m.machine);
+  if (m.successorId !== '') w.uint32(66).string(m.successorId);
+  return w;
+}
+export function readFormerNode(r, end) {
+  const m = createFormerNode();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.hostname = r.string();
+        break;
+      }
+      case 3: {
+        m.address = r.string();
+        break;
+      }
+      case 4: {
+        m.isManager = r.bool();
+        break;
+      }
+      case 5: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.labels = withEntry(m.labels, key, value);
+        break;
+      }
+      case 6: {
+        m.wasDown = r.bool();
+        break;
+      }
+      case 7: {
+        m.machine = r.string();
+        break;
+      }
+      case 8: {
+        m.successorId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const FormerNode = /* @__PURE__ */ messageType('docker.swarmkit.v1.FormerNode', createFormerNode, writeFormerNode, readFormerNode);
+
+export function createRebuildVolume(init) {
+  return { name: '', nodeId: '', group: 0, outcome: 0, backup: undefined, reason: '', serviceNames: emptyList, stack: '', toNodeId: '', toName: '', loadCommand: '', loadTask: '', isTied: false, commonName: '', isSurplus: false, loadExecId: '', passedOver: emptyList, getsFiles: false, ...init };
+}
+export function writeRebuildVolume(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.nodeId !== '') w.uint32(18).string(m.nodeId);
+  if (m.group !== 0) w.uint32(24).uint32(m.group);
+  if (m.outcome !== 0) w.uint32(32).int32(m.outcome);
+  if (m.backup !== undefined) writeBackup(m.backup, w.uint32(42).fork()).ldelim();
+  if (m.reason !== '') w.uint32(50).string(m.reason);
+  if (m.serviceNames !== emptyList) for (const v of m.serviceNames) w.uint32(58).string(v);
+  if (m.stack !== '') w.uint32(66).string(m.stack);
+  if (m.toNodeId !== '') w.uint32(74).string(m.toNodeId);
+  if (m.toName !== '') w.uint32(82).string(m.toName);
+  if (m.loadCommand !== '') w.uint32(90).string(m.loadCommand);
+  if (m.loadTask !== '') w.uint32(98).string(m.loadTask);
+  if (m.isTied !== false) w.uint32(104).bool(m.isTied);
+  if (m.commonName !== '') w.uint32(114).string(m.commonName);
+  if (m.isSurplus !== false) w.uint32(120).bool(m.isSurplus);
+  if (m.loadExecId !== '') w.uint32(130).string(m.loadExecId);
+  if (m.passedOver !== emptyList) for (const v of m.passedOver) writeBackup(v, w.uint32(138).fork()).ldelim();
+  if (m.getsFiles !== false) w.uint32(240).bool(m.getsFiles);
+  return w;
+}
+export function readRebuildVolume(r, end) {
+  const m = createRebuildVolume();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 3: {
+        m.group = r.uint32();
+        break;
+      }
+      case 4: {
+        m.outcome = r.int32();
+        break;
+      }
+      case 5: {
+        m.backup = readBackup(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.reason = r.string();
+        break;
+      }
+      case 7: {
+        m.serviceNames = withElement(m.serviceNames, r.string());
+        break;
+      }
+      case 8: {
+        m.stack = r.string();
+        break;
+      }
+      case 9: {
+        m.toNodeId = r.string();
+        break;
+      }
+      case 10: {
+        m.toName = r.string();
+        break;
+      }
+      case 11: {
+        m.loadCommand = r.string();
+        break;
+      }
+      case 12: {
+        m.loadTask = r.string();
+        break;
+      }
+      case 13: {
+        m.isTied = r.bool();
+        break;
+      }
+      case 14: {
+        m.commonName = r.string();
+        break;
+      }
+      case 15: {
+        m.isSurplus = r.bool();
+        break;
+      }
+      case 16: {
+        m.loadExecId = r.string();
+        break;
+      }
+      case 17: {
+        m.passedOver = withElement(m.passedOver, readBackup(r, readEnd(r)));
+        break;
+      }
+      case 30: {
+        m.getsFiles = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RebuildVolume = /* @__PURE__ */ messageType('docker.swarmkit.v1.RebuildVolume', createRebuildVolume, writeRebuildVolume, readRebuildVolume);
+
+export function createGetRebuildRequest(init) {
+  return { ...init };
+}
+export function writeGetRebuildRequest(m, w) {
+  return w;
+}
+export function readGetRebuildRequest(r, end) {
+  const m = createGetRebuildRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetRebuildRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetRebuildRequest', createGetRebuildRequest, writeGetRebuildRequest, readGetRebuildRequest);
+
+export function createAdvanceRebuildRequest(init) {
+  return { step: 0, machines: emptyMap, name: '', skippedVolumes: emptyList, allowsEmpty: false, execId: '', formerExecId: '', ...init };
+}
+export function writeAdvanceRebuildRequest(m, w) {
+  if (m.step !== 0) w.uint32(8).int32(m.step);
+  if (m.machines !== emptyMap) for (const k of globalThis.Object.keys(m.machines)) {
+    w.uint32(18).fork().uint32(10).string(k);
+    w.uint32(18).string(m.machines[k]);
+    w.ldelim();
+  }
+  if (m.name !== '') w.uint32(26).string(m.name);
+  if (m.skippedVolumes !== emptyList) for (const v of m.skippedVolumes) w.uint32(34).string(v);
+  if (m.allowsEmpty !== false) w.uint32(40).bool(m.allowsEmpty);
+  if (m.execId !== '') w.uint32(50).string(m.execId);
+  if (m.formerExecId !== '') w.uint32(58).string(m.formerExecId);
+  return w;
+}
+export function readAdvanceRebuildRequest(r, end) {
+  const m = createAdvanceRebuildRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.step = r.int32();
+        break;
+      }
+      case 2: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = '';
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = r.string();
+          else r.skipType(entryTag & 7);
+        }
+        m.machines = withEntry(m.machines, key, value);
+        break;
+      }
+      case 3: {
+        m.name = r.string();
+        break;
+      }
+      case 4: {
+        m.skippedVolumes = withElement(m.skippedVolumes, r.string());
+        break;
+      }
+      case 5: {
+        m.allowsEmpty = r.bool();
+        break;
+      }
+      case 6: {
+        m.execId = r.string();
+        break;
+      }
+      case 7: {
+        m.formerExecId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AdvanceRebuildRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.AdvanceRebuildRequest', createAdvanceRebuildRequest, writeAdvanceRebuildRequest, readAdvanceRebuildRequest);
+
+export function createRebuildStatus(init) {
+  return { rebuild: undefined, images: emptyList, operations: emptyList, loads: emptyList, nextSteps: emptyList, awaited: emptyList, ...init };
+}
+export function writeRebuildStatus(m, w) {
+  if (m.rebuild !== undefined) writeRebuild(m.rebuild, w.uint32(10).fork()).ldelim();
+  if (m.images !== emptyList) for (const v of m.images) w.uint32(18).string(v);
+  if (m.operations !== emptyList) for (const v of m.operations) writeVolumeOperationStatus(v, w.uint32(26).fork()).ldelim();
+  if (m.loads !== emptyList) for (const v of m.loads) writeRebuildVolume(v, w.uint32(34).fork()).ldelim();
+  if (m.nextSteps !== emptyList) for (const v of m.nextSteps) w.uint32(42).string(v);
+  if (m.awaited !== emptyList) for (const v of m.awaited) w.uint32(50).string(v);
+  return w;
+}
+export function readRebuildStatus(r, end) {
+  const m = createRebuildStatus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.rebuild = readRebuild(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        m.images = withElement(m.images, r.string());
+        break;
+      }
+      case 3: {
+        m.operations = withElement(m.operations, readVolumeOperationStatus(r, readEnd(r)));
+        break;
+      }
+      case 4: {
+        m.loads = withElement(m.loads, readRebuildVolume(r, readEnd(r)));
+        break;
+      }
+      case 5: {
+        m.nextSteps = withElement(m.nextSteps, r.string());
+        break;
+      }
+      case 6: {
+        m.awaited = withElement(m.awaited, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const RebuildStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.RebuildStatus', createRebuildStatus, writeRebuildStatus, readRebuildStatus);
+
 export function createDeployment(init) {
   return { stack: '', number: 0, restored: 0, actor: '', startedAt: undefined, reportedAt: undefined, commit: '', message: '', state: 0, error: '', changes: emptyList, removed: emptyMap, id: '', after: 0, rank: 0, phase: 0, ending: 0, author: '', push: undefined, images: emptyList, variables: emptyList, ...init };
 }
@@ -12462,7 +13295,7 @@ export function readNodeFitness(r, end) {
 export const NodeFitness = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeFitness', createNodeFitness, writeNodeFitness, readNodeFitness);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, runsInDocker: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, repeatedSpecVersion: undefined, unaskedLosses: emptyList, upstream: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, runsInDocker: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, repeatedSpecVersion: undefined, unaskedLosses: emptyList, upstream: undefined, copyId: '', awaitsData: false, ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -12494,6 +13327,8 @@ export function writeService(m, w) {
   if (m.repeatedSpecVersion !== undefined) writeVersion(m.repeatedSpecVersion, w.uint32(8490).fork()).ldelim();
   if (m.unaskedLosses !== emptyList) for (const v of m.unaskedLosses) writeUnaskedLoss(v, w.uint32(8562).fork()).ldelim();
   if (m.upstream !== undefined) writeUpstreamStatus(m.upstream, w.uint32(9602).fork()).ldelim();
+  if (m.copyId !== '') w.uint32(9682).string(m.copyId);
+  if (m.awaitsData !== false) w.uint32(9688).bool(m.awaitsData);
   return w;
 }
 export function readService(r, end) {
@@ -12602,6 +13437,14 @@ export function readService(r, end) {
       }
       case 1200: {
         m.upstream = readUpstreamStatus(r, readEnd(r));
+        break;
+      }
+      case 1210: {
+        m.copyId = r.string();
+        break;
+      }
+      case 1211: {
+        m.awaitsData = r.bool();
         break;
       }
       default:
@@ -12925,7 +13768,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = /* @__PURE__ */ messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, probation: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, isIsolated: false, upstream: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, probation: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, isIsolated: false, upstream: undefined, copyId: '', ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -12961,6 +13804,7 @@ export function writeTask(m, w) {
   if (m.replacement !== undefined) writeTaskReplacement(m.replacement, w.uint32(8970).fork()).ldelim();
   if (m.isIsolated !== false) w.uint32(9040).bool(m.isIsolated);
   if (m.upstream !== undefined) writeTaskUpstream(m.upstream, w.uint32(9602).fork()).ldelim();
+  if (m.copyId !== '') w.uint32(9682).string(m.copyId);
   return w;
 }
 export function readTask(r, end) {
@@ -13091,6 +13935,10 @@ export function readTask(r, end) {
       }
       case 1200: {
         m.upstream = readTaskUpstream(r, readEnd(r));
+        break;
+      }
+      case 1210: {
+        m.copyId = r.string();
         break;
       }
       default:
@@ -13251,7 +14099,7 @@ export function readNetworkAttachment(r, end) {
 export const NetworkAttachment = /* @__PURE__ */ messageType('docker.swarmkit.v1.NetworkAttachment', createNetworkAttachment, writeNetworkAttachment, readNetworkAttachment);
 
 export function createNetwork(init) {
-  return { id: '', meta: undefined, spec: undefined, driverState: undefined, ipam: undefined, pendingDelete: false, extra: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, driverState: undefined, ipam: undefined, pendingDelete: false, extra: undefined, copyId: '', ...init };
 }
 export function writeNetwork(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -13261,6 +14109,7 @@ export function writeNetwork(m, w) {
   if (m.ipam !== undefined) writeIPAMOptions(m.ipam, w.uint32(42).fork()).ldelim();
   if (m.pendingDelete !== false) w.uint32(48).bool(m.pendingDelete);
   if (m.extra !== undefined) writeAny(m.extra, w.uint32(58).fork()).ldelim();
+  if (m.copyId !== '') w.uint32(9682).string(m.copyId);
   return w;
 }
 export function readNetwork(r, end) {
@@ -13294,6 +14143,10 @@ export function readNetwork(r, end) {
       }
       case 7: {
         m.extra = readAny(r, readEnd(r));
+        break;
+      }
+      case 1210: {
+        m.copyId = r.string();
         break;
       }
       default:
@@ -13407,13 +14260,14 @@ export function readCluster(r, end) {
 export const Cluster = /* @__PURE__ */ messageType('docker.swarmkit.v1.Cluster', createCluster, writeCluster, readCluster);
 
 export function createSecret(init) {
-  return { id: '', meta: undefined, spec: undefined, internal: false, ...init };
+  return { id: '', meta: undefined, spec: undefined, internal: false, copyId: '', ...init };
 }
 export function writeSecret(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
   if (m.meta !== undefined) writeMeta(m.meta, w.uint32(18).fork()).ldelim();
   if (m.spec !== undefined) writeSecretSpec(m.spec, w.uint32(26).fork()).ldelim();
   if (m.internal !== false) w.uint32(32).bool(m.internal);
+  if (m.copyId !== '') w.uint32(9682).string(m.copyId);
   return w;
 }
 export function readSecret(r, end) {
@@ -13437,6 +14291,10 @@ export function readSecret(r, end) {
         m.internal = r.bool();
         break;
       }
+      case 1210: {
+        m.copyId = r.string();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -13446,12 +14304,13 @@ export function readSecret(r, end) {
 export const Secret = /* @__PURE__ */ messageType('docker.swarmkit.v1.Secret', createSecret, writeSecret, readSecret);
 
 export function createConfig(init) {
-  return { id: '', meta: undefined, spec: undefined, ...init };
+  return { id: '', meta: undefined, spec: undefined, copyId: '', ...init };
 }
 export function writeConfig(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
   if (m.meta !== undefined) writeMeta(m.meta, w.uint32(18).fork()).ldelim();
   if (m.spec !== undefined) writeConfigSpec(m.spec, w.uint32(26).fork()).ldelim();
+  if (m.copyId !== '') w.uint32(9682).string(m.copyId);
   return w;
 }
 export function readConfig(r, end) {
@@ -13469,6 +14328,10 @@ export function readConfig(r, end) {
       }
       case 3: {
         m.spec = readConfigSpec(r, readEnd(r));
+        break;
+      }
+      case 1210: {
+        m.copyId = r.string();
         break;
       }
       default:
@@ -14308,7 +15171,7 @@ export function readJobStatus(r, end) {
 export const JobStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.JobStatus', createJobStatus, writeJobStatus, readJobStatus);
 
 export function createJobSchedule(init) {
-  return { decidedUntil: undefined, finishedAt: undefined, completedTasks: 0, failedTasks: 0, skippedAt: undefined, skipReason: '', recentSkips: emptyList, succeededAt: undefined, ...init };
+  return { decidedUntil: undefined, finishedAt: undefined, completedTasks: 0, failedTasks: 0, skippedAt: undefined, skipReason: '', recentSkips: emptyList, succeededAt: undefined, drill: undefined, ...init };
 }
 export function writeJobSchedule(m, w) {
   if (m.decidedUntil !== undefined) writeTimestamp(m.decidedUntil, w.uint32(10).fork()).ldelim();
@@ -14323,6 +15186,7 @@ export function writeJobSchedule(m, w) {
     w.ldelim();
   }
   if (m.succeededAt !== undefined) writeTimestamp(m.succeededAt, w.uint32(66).fork()).ldelim();
+  if (m.drill !== undefined) writeDrillResult(m.drill, w.uint32(74).fork()).ldelim();
   return w;
 }
 export function readJobSchedule(r, end) {
@@ -14365,6 +15229,10 @@ export function readJobSchedule(r, end) {
         m.succeededAt = readTimestamp(r, readEnd(r));
         break;
       }
+      case 9: {
+        m.drill = readDrillResult(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -14372,6 +15240,45 @@ export function readJobSchedule(r, end) {
   return m;
 }
 export const JobSchedule = /* @__PURE__ */ messageType('docker.swarmkit.v1.JobSchedule', createJobSchedule, writeJobSchedule, readJobSchedule);
+
+export function createDrillResult(init) {
+  return { error: '', restoreMs: 0, dataAgeMs: 0, attempts: 0, ...init };
+}
+export function writeDrillResult(m, w) {
+  if (m.error !== '') w.uint32(10).string(m.error);
+  if (m.restoreMs !== 0) writeUint64(w.uint32(16), m.restoreMs);
+  if (m.dataAgeMs !== 0) writeUint64(w.uint32(24), m.dataAgeMs);
+  if (m.attempts !== 0) w.uint32(32).uint32(m.attempts);
+  return w;
+}
+export function readDrillResult(r, end) {
+  const m = createDrillResult();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.error = r.string();
+        break;
+      }
+      case 2: {
+        m.restoreMs = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.dataAgeMs = readUint64(r);
+        break;
+      }
+      case 4: {
+        m.attempts = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const DrillResult = /* @__PURE__ */ messageType('docker.swarmkit.v1.DrillResult', createDrillResult, writeDrillResult, readDrillResult);
 
 export function createVolumePublishStatus(init) {
   return { nodeId: '', state: 0, publishContext: emptyMap, message: '', ...init };
@@ -17840,409 +18747,6 @@ export function readEndSessionResponse(r, end) {
 }
 export const EndSessionResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.EndSessionResponse', createEndSessionResponse, writeEndSessionResponse, readEndSessionResponse);
 
-export function createRebuild(init) {
-  return { phase: 0, isRehearsal: false, url: '', state: undefined, startedAt: undefined, finishedAt: undefined, nodes: emptyList, volumes: emptyList, addressLabels: emptyMap, notes: emptyList, undoneBackupIds: emptyList, ...init };
-}
-export function writeRebuild(m, w) {
-  if (m.phase !== 0) w.uint32(8).int32(m.phase);
-  if (m.isRehearsal !== false) w.uint32(16).bool(m.isRehearsal);
-  if (m.url !== '') w.uint32(26).string(m.url);
-  if (m.state !== undefined) writeBackup(m.state, w.uint32(34).fork()).ldelim();
-  if (m.startedAt !== undefined) writeTimestamp(m.startedAt, w.uint32(42).fork()).ldelim();
-  if (m.finishedAt !== undefined) writeTimestamp(m.finishedAt, w.uint32(50).fork()).ldelim();
-  if (m.nodes !== emptyList) for (const v of m.nodes) writeFormerNode(v, w.uint32(58).fork()).ldelim();
-  if (m.volumes !== emptyList) for (const v of m.volumes) writeRebuildVolume(v, w.uint32(66).fork()).ldelim();
-  if (m.addressLabels !== emptyMap) for (const k of globalThis.Object.keys(m.addressLabels)) {
-    w.uint32(74).fork().uint32(10).string(k);
-    w.uint32(18).string(m.addressLabels[k]);
-    w.ldelim();
-  }
-  if (m.notes !== emptyList) for (const v of m.notes) w.uint32(82).string(v);
-  if (m.undoneBackupIds !== emptyList) for (const v of m.undoneBackupIds) w.uint32(90).string(v);
-  return w;
-}
-export function readRebuild(r, end) {
-  const m = createRebuild();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.phase = r.int32();
-        break;
-      }
-      case 2: {
-        m.isRehearsal = r.bool();
-        break;
-      }
-      case 3: {
-        m.url = r.string();
-        break;
-      }
-      case 4: {
-        m.state = readBackup(r, readEnd(r));
-        break;
-      }
-      case 5: {
-        m.startedAt = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 6: {
-        m.finishedAt = readTimestamp(r, readEnd(r));
-        break;
-      }
-      case 7: {
-        m.nodes = withElement(m.nodes, readFormerNode(r, readEnd(r)));
-        break;
-      }
-      case 8: {
-        m.volumes = withElement(m.volumes, readRebuildVolume(r, readEnd(r)));
-        break;
-      }
-      case 9: {
-        const entryEnd = readEnd(r);
-        let key = '';
-        let value = '';
-        while (r.pos < entryEnd) {
-          const entryTag = r.uint32();
-          if (entryTag >>> 3 === 1) key = r.string();
-          else if (entryTag >>> 3 === 2) value = r.string();
-          else r.skipType(entryTag & 7);
-        }
-        m.addressLabels = withEntry(m.addressLabels, key, value);
-        break;
-      }
-      case 10: {
-        m.notes = withElement(m.notes, r.string());
-        break;
-      }
-      case 11: {
-        m.undoneBackupIds = withElement(m.undoneBackupIds, r.string());
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const Rebuild = /* @__PURE__ */ messageType('docker.swarmkit.v1.Rebuild', createRebuild, writeRebuild, readRebuild);
-
-export function createFormerNode(init) {
-  return { id: '', hostname: '', address: '', isManager: false, labels: emptyMap, wasDown: false, machine: '', successorId: '', ...init };
-}
-export function writeFormerNode(m, w) {
-  if (m.id !== '') w.uint32(10).string(m.id);
-  if (m.hostname !== '') w.uint32(18).string(m.hostname);
-  if (m.address !== '') w.uint32(26).string(m.address);
-  if (m.isManager !== false) w.uint32(32).bool(m.isManager);
-  if (m.labels !== emptyMap) for (const k of globalThis.Object.keys(m.labels)) {
-    w.uint32(42).fork().uint32(10).string(k);
-    w.uint32(18).string(m.labels[k]);
-    w.ldelim();
-  }
-  if (m.wasDown !== false) w.uint32(48).bool(m.wasDown);
-  if (m.machine !== '') w.uint32(58).string(m.machine);
-  if (m.successorId !== '') w.uint32(66).string(m.successorId);
-  return w;
-}
-export function readFormerNode(r, end) {
-  const m = createFormerNode();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.id = r.string();
-        break;
-      }
-      case 2: {
-        m.hostname = r.string();
-        break;
-      }
-      case 3: {
-        m.address = r.string();
-        break;
-      }
-      case 4: {
-        m.isManager = r.bool();
-        break;
-      }
-      case 5: {
-        const entryEnd = readEnd(r);
-        let key = '';
-        let value = '';
-        while (r.pos < entryEnd) {
-          const entryTag = r.uint32();
-          if (entryTag >>> 3 === 1) key = r.string();
-          else if (entryTag >>> 3 === 2) value = r.string();
-          else r.skipType(entryTag & 7);
-        }
-        m.labels = withEntry(m.labels, key, value);
-        break;
-      }
-      case 6: {
-        m.wasDown = r.bool();
-        break;
-      }
-      case 7: {
-        m.machine = r.string();
-        break;
-      }
-      case 8: {
-        m.successorId = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const FormerNode = /* @__PURE__ */ messageType('docker.swarmkit.v1.FormerNode', createFormerNode, writeFormerNode, readFormerNode);
-
-export function createRebuildVolume(init) {
-  return { name: '', nodeId: '', group: 0, outcome: 0, backup: undefined, reason: '', serviceNames: emptyList, stack: '', toNodeId: '', toName: '', loadCommand: '', loadTask: '', isTied: false, commonName: '', isSurplus: false, loadExecId: '', passedOver: emptyList, getsFiles: false, ...init };
-}
-export function writeRebuildVolume(m, w) {
-  if (m.name !== '') w.uint32(10).string(m.name);
-  if (m.nodeId !== '') w.uint32(18).string(m.nodeId);
-  if (m.group !== 0) w.uint32(24).uint32(m.group);
-  if (m.outcome !== 0) w.uint32(32).int32(m.outcome);
-  if (m.backup !== undefined) writeBackup(m.backup, w.uint32(42).fork()).ldelim();
-  if (m.reason !== '') w.uint32(50).string(m.reason);
-  if (m.serviceNames !== emptyList) for (const v of m.serviceNames) w.uint32(58).string(v);
-  if (m.stack !== '') w.uint32(66).string(m.stack);
-  if (m.toNodeId !== '') w.uint32(74).string(m.toNodeId);
-  if (m.toName !== '') w.uint32(82).string(m.toName);
-  if (m.loadCommand !== '') w.uint32(90).string(m.loadCommand);
-  if (m.loadTask !== '') w.uint32(98).string(m.loadTask);
-  if (m.isTied !== false) w.uint32(104).bool(m.isTied);
-  if (m.commonName !== '') w.uint32(114).string(m.commonName);
-  if (m.isSurplus !== false) w.uint32(120).bool(m.isSurplus);
-  if (m.loadExecId !== '') w.uint32(130).string(m.loadExecId);
-  if (m.passedOver !== emptyList) for (const v of m.passedOver) writeBackup(v, w.uint32(138).fork()).ldelim();
-  if (m.getsFiles !== false) w.uint32(240).bool(m.getsFiles);
-  return w;
-}
-export function readRebuildVolume(r, end) {
-  const m = createRebuildVolume();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.name = r.string();
-        break;
-      }
-      case 2: {
-        m.nodeId = r.string();
-        break;
-      }
-      case 3: {
-        m.group = r.uint32();
-        break;
-      }
-      case 4: {
-        m.outcome = r.int32();
-        break;
-      }
-      case 5: {
-        m.backup = readBackup(r, readEnd(r));
-        break;
-      }
-      case 6: {
-        m.reason = r.string();
-        break;
-      }
-      case 7: {
-        m.serviceNames = withElement(m.serviceNames, r.string());
-        break;
-      }
-      case 8: {
-        m.stack = r.string();
-        break;
-      }
-      case 9: {
-        m.toNodeId = r.string();
-        break;
-      }
-      case 10: {
-        m.toName = r.string();
-        break;
-      }
-      case 11: {
-        m.loadCommand = r.string();
-        break;
-      }
-      case 12: {
-        m.loadTask = r.string();
-        break;
-      }
-      case 13: {
-        m.isTied = r.bool();
-        break;
-      }
-      case 14: {
-        m.commonName = r.string();
-        break;
-      }
-      case 15: {
-        m.isSurplus = r.bool();
-        break;
-      }
-      case 16: {
-        m.loadExecId = r.string();
-        break;
-      }
-      case 17: {
-        m.passedOver = withElement(m.passedOver, readBackup(r, readEnd(r)));
-        break;
-      }
-      case 30: {
-        m.getsFiles = r.bool();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const RebuildVolume = /* @__PURE__ */ messageType('docker.swarmkit.v1.RebuildVolume', createRebuildVolume, writeRebuildVolume, readRebuildVolume);
-
-export function createGetRebuildRequest(init) {
-  return { ...init };
-}
-export function writeGetRebuildRequest(m, w) {
-  return w;
-}
-export function readGetRebuildRequest(r, end) {
-  const m = createGetRebuildRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const GetRebuildRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetRebuildRequest', createGetRebuildRequest, writeGetRebuildRequest, readGetRebuildRequest);
-
-export function createAdvanceRebuildRequest(init) {
-  return { step: 0, machines: emptyMap, name: '', skippedVolumes: emptyList, allowsEmpty: false, execId: '', formerExecId: '', ...init };
-}
-export function writeAdvanceRebuildRequest(m, w) {
-  if (m.step !== 0) w.uint32(8).int32(m.step);
-  if (m.machines !== emptyMap) for (const k of globalThis.Object.keys(m.machines)) {
-    w.uint32(18).fork().uint32(10).string(k);
-    w.uint32(18).string(m.machines[k]);
-    w.ldelim();
-  }
-  if (m.name !== '') w.uint32(26).string(m.name);
-  if (m.skippedVolumes !== emptyList) for (const v of m.skippedVolumes) w.uint32(34).string(v);
-  if (m.allowsEmpty !== false) w.uint32(40).bool(m.allowsEmpty);
-  if (m.execId !== '') w.uint32(50).string(m.execId);
-  if (m.formerExecId !== '') w.uint32(58).string(m.formerExecId);
-  return w;
-}
-export function readAdvanceRebuildRequest(r, end) {
-  const m = createAdvanceRebuildRequest();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.step = r.int32();
-        break;
-      }
-      case 2: {
-        const entryEnd = readEnd(r);
-        let key = '';
-        let value = '';
-        while (r.pos < entryEnd) {
-          const entryTag = r.uint32();
-          if (entryTag >>> 3 === 1) key = r.string();
-          else if (entryTag >>> 3 === 2) value = r.string();
-          else r.skipType(entryTag & 7);
-        }
-        m.machines = withEntry(m.machines, key, value);
-        break;
-      }
-      case 3: {
-        m.name = r.string();
-        break;
-      }
-      case 4: {
-        m.skippedVolumes = withElement(m.skippedVolumes, r.string());
-        break;
-      }
-      case 5: {
-        m.allowsEmpty = r.bool();
-        break;
-      }
-      case 6: {
-        m.execId = r.string();
-        break;
-      }
-      case 7: {
-        m.formerExecId = r.string();
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const AdvanceRebuildRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.AdvanceRebuildRequest', createAdvanceRebuildRequest, writeAdvanceRebuildRequest, readAdvanceRebuildRequest);
-
-export function createRebuildStatus(init) {
-  return { rebuild: undefined, images: emptyList, operations: emptyList, loads: emptyList, nextSteps: emptyList, awaited: emptyList, ...init };
-}
-export function writeRebuildStatus(m, w) {
-  if (m.rebuild !== undefined) writeRebuild(m.rebuild, w.uint32(10).fork()).ldelim();
-  if (m.images !== emptyList) for (const v of m.images) w.uint32(18).string(v);
-  if (m.operations !== emptyList) for (const v of m.operations) writeVolumeOperationStatus(v, w.uint32(26).fork()).ldelim();
-  if (m.loads !== emptyList) for (const v of m.loads) writeRebuildVolume(v, w.uint32(34).fork()).ldelim();
-  if (m.nextSteps !== emptyList) for (const v of m.nextSteps) w.uint32(42).string(v);
-  if (m.awaited !== emptyList) for (const v of m.awaited) w.uint32(50).string(v);
-  return w;
-}
-export function readRebuildStatus(r, end) {
-  const m = createRebuildStatus();
-  while (r.pos < end) {
-    const tag = r.uint32();
-    switch (tag >>> 3) {
-      case 1: {
-        m.rebuild = readRebuild(r, readEnd(r));
-        break;
-      }
-      case 2: {
-        m.images = withElement(m.images, r.string());
-        break;
-      }
-      case 3: {
-        m.operations = withElement(m.operations, readVolumeOperationStatus(r, readEnd(r)));
-        break;
-      }
-      case 4: {
-        m.loads = withElement(m.loads, readRebuildVolume(r, readEnd(r)));
-        break;
-      }
-      case 5: {
-        m.nextSteps = withElement(m.nextSteps, r.string());
-        break;
-      }
-      case 6: {
-        m.awaited = withElement(m.awaited, r.string());
-        break;
-      }
-      default:
-        r.skipType(tag & 7);
-    }
-  }
-  return m;
-}
-export const RebuildStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.RebuildStatus', createRebuildStatus, writeRebuildStatus, readRebuildStatus);
-
 export function createInternalRaftRequest(init) {
   return { id: 0, action: emptyList, baseVersion: 0, transactions: emptyList, ...init };
 }
@@ -21470,6 +21974,31 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/AdvanceRebuild',
       request: AdvanceRebuildRequest,
       response: RebuildStatus,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    copyStack: {
+      path: '/docker.swarmkit.v1.Control/CopyStack',
+      request: CopyStackRequest,
+      response: StackCopyStatus,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    listStackCopies: {
+      path: '/docker.swarmkit.v1.Control/ListStackCopies',
+      request: ListStackCopiesRequest,
+      response: ListStackCopiesResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    advanceStackCopy: {
+      path: '/docker.swarmkit.v1.Control/AdvanceStackCopy',
+      request: AdvanceStackCopyRequest,
+      response: StackCopyStatus,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

@@ -22,6 +22,7 @@ test('stack follow: as an admin, and a manager has only git → a warning for ea
       checkTaskPorts: () => assert.fail(),
       findImage: () => assert.fail(),
       findPrograms: async ({ programs }) => ({ missing: programs.filter((one) => one !== 'git') }),
+      measureRoom: () => assert.fail(),
       tryEncryption: () => assert.fail(),
     }),
   });

@@ -37,6 +37,7 @@ import { openProbe } from '#machine/network/mesh/probe-socket';
 import { endResolverProcess, resolverFiles } from '#machine/network/resolver/process/files';
 import { resolverOnHost } from '#machine/network/resolver/process/placement';
 import type { NetworkAttachments } from '#machine/network/table-source';
+import type { DrillRunner } from '#manager/data/copies/drills';
 import { logCopiesIn } from '#manager/state/history/logs/copies';
 import { messagesOf } from '#model/reasons/lacks';
 import { stopGraceMs } from '#model/service/defaults';
@@ -48,6 +49,7 @@ import { serveNodeEvents } from './api/events/node-calls.ts';
 import { listeningSockets } from './api/http/unix-table.ts';
 import { inspectionCalls } from './api/routes/node/volume-facts.ts';
 import { removalCalls } from './api/routes/node/volume-removal.ts';
+import { drillRunner } from './drill-runner.ts';
 import { SystemGit } from './git/runner.ts';
 import { leaderNetworksOf } from './leader-networks.ts';
 import type { NatsArchive } from './nats/archive.ts';
@@ -83,6 +85,7 @@ interface SharedDeps extends DaemonDeps, MachineDeps {
   readonly repositories: Restic;
   readonly floating: SystemFloatingHost;
   readonly gitRunner: SystemGit;
+  readonly drillRunner: DrillRunner;
 }
 
 export class Daemon {
@@ -109,6 +112,9 @@ export class Daemon {
     const accessLogs = new AccessLogs({ folder, limits: accessLogLimits }, { ...deps, diskWatch });
     this.#accessLogs = accessLogs;
     const kernel = openKernel({ netnsDirectory }, { run: runCommand, clock: deps.clock });
+    const api: Pick<ApiServer, 'serveDelegate'> = {
+      serveDelegate: (one) => must(this.#api, 'it starts before a leader').serveDelegate(one),
+    };
     this.#deps = {
       ...deps,
       ...{ conditions, diskWatch, runCommand, startDetached, openProbe, hostname },
@@ -130,8 +136,9 @@ export class Daemon {
           codeCache: deps.environment.SHOAL_CODE_CACHE,
           proxies: flags.registries.proxies,
         },
-        { serveDelegate: (one) => must(this.#api, 'it starts before a leader').serveDelegate(one) },
+        api,
       ),
+      drillRunner: drillRunner(`${flags.execRoot}/drills`, api),
       dockerFirewall: new DockerFirewall({ ...deps, kernel, runCommand, readProcNet, hasChain }),
       ...{ readResolvConf, readProcNet, readKernelFile },
       defaults: flags.defaults,

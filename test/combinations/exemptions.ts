@@ -9,6 +9,7 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
     'overlap',
     'deadline',
   ],
+  'its job gets tasks only in a copy, which the feature `copies` of the simulator has': ['drill'],
   'it only changes the number of replicas, as the story does': [
     'scaleMin',
     'scaleMax',

@@ -182,6 +182,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
         localVolumes: task.localVolumes,
         originOf: (path: string) => originOf(task, path),
         isIsolated: task.isIsolated,
+        copyId: task.copyId,
       };
       const findImage = async (reference: string): Promise<ImageInfo> => {
         const login = isSameRegistry(reference, spec.image) ? auth : undefined;

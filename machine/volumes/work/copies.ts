@@ -2,12 +2,15 @@
  * The copies beside the volumes: where they lie, whether they fit, and their removal. A
  * copy must never fill the disk under running containers.
  */
+
 import { dirname, join } from 'node:path';
 import { pause } from '#lib/clock';
 import { ownerOnly } from '#lib/disk/disk';
+import type { DiskSpace } from '#lib/disk/space';
 import { explain, ShoalError } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { withEither } from '#lib/signal';
+import { roomBytesOf } from '../../conditions/disk-state.ts';
 import { dataDirectory } from '../records.ts';
 import { spaceProblem } from './rules.ts';
 import type { WorkDeps } from './types.ts';
@@ -79,12 +82,24 @@ export class Copies {
     if (shortage !== undefined) throw shortage;
   }
 
-  async #shortage(names: readonly string[], neededBytes: number): Promise<ShoalError | undefined> {
-    const { disk, disks, fences, hostname } = this.#deps;
+  /** How much data the node can take for work that can wait. */
+  async roomBytes(): Promise<number> {
+    const space = await this.#space();
+    return space === undefined ? Number.MAX_SAFE_INTEGER : roomBytesOf(space);
+  }
+
+  async #space(): Promise<DiskSpace | undefined> {
+    const { disk, disks, fences } = this.#deps;
     if (disks === undefined) return undefined;
     const volumes = dirname(fences.directory);
     if ((await disk.stat(volumes)) === undefined) await disk.makeDurableDirectory(volumes, 0o755);
-    const problem = spaceProblem(await disks.space(volumes), neededBytes);
+    return disks.space(volumes);
+  }
+
+  async #shortage(names: readonly string[], neededBytes: number): Promise<ShoalError | undefined> {
+    const { fences, hostname } = this.#deps;
+    const [volumes, space] = [dirname(fences.directory), await this.#space()];
+    const problem = space && spaceProblem(space, neededBytes);
     if (problem === undefined) return undefined;
     const what = `node ${hostname()} has no room for a copy of ${names.join(', ')} in ${volumes}`;
     return new ShoalError('resource_exhausted', `${what}: ${problem}`);

@@ -3,11 +3,13 @@
  * repeat at any time. What a call has acknowledged holds after a power cut, and only the expiry of
  * a moved copy deletes the data of a volume.
  */
+
 import { explain, messageOf, ShoalError } from '#lib/errors';
 import { installAdvice } from '#lib/process/install';
 import type { Repositories, Repository, Snapshot } from '#lib/restic/types';
 import { sha256Hex } from '#lib/sha256';
 import { printable } from '#lib/text/printable';
+import { copyLabel } from '#model/copies/names';
 import type { ContainerInfo } from '../../runtime/types.ts';
 import type { TreeCopier } from '../copy/types.ts';
 import { recordOf, type Volume } from '../records.ts';
@@ -433,6 +435,25 @@ export class VolumeWork {
     for (const operationId of fences.operationIds) await this.release(operationId);
     await volumes.shelf.reopenOutdated();
     await this.#copies.settled();
+  }
+
+  /** Throws while a container runs with one of them. An ended one has nothing to come back to. */
+  async removeStackCopy(copyId: string): Promise<void> {
+    const { volumes } = this.#deps;
+    for (const { name, labels } of await volumes.list()) {
+      if (labels[copyLabel] !== copyId) continue;
+      const users = (await containersUsing(this.#deps, [name])).filter(
+        ({ state }) => state !== 'exited',
+      );
+      await volumes.remove(
+        name,
+        users.map(({ id }) => id),
+      );
+    }
+  }
+
+  roomBytes(): Promise<number> {
+    return this.#copies.roomBytes();
   }
 
   /** Resolves when the copies of released operations are deleted. */

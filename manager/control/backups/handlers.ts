@@ -16,6 +16,7 @@ import { readTarget, verifiedFor } from '#manager/data/backups/restore/read';
 import { planRun } from '#manager/data/backups/run';
 import { backupOf } from '#manager/data/backups/snapshots';
 import { backupStatus, imageWarning } from '#manager/data/backups/status';
+import { drillStatuses } from '#manager/data/copies/drill-status';
 import { unusedVolumeIds } from '#manager/data/volumes/guard';
 import type { ReadTx } from '#manager/state/store/types';
 import { backupTargets, chooseTarget, targetName } from '#model/backups/targets';
@@ -61,6 +62,7 @@ export function backupHandlers(deps: ControlDeps): Pick<ControlHandlers, BackupM
       ...(all ? backupCoverage : backupStatus)(deps.store.view, deps.clock.now()),
       omissions: omissionsOf(deps.store.view),
       conditions: restoreConditionsOf(deps.store.view),
+      drills: drillStatuses(deps.store.view, deps.clock.now()),
     }),
     listBackups: (request, { signal }) => listBackups(deps, listings, request, signal),
     runBackup: async (request, { signal }) => {

@@ -3,6 +3,7 @@
 import { ShoalError } from '#lib/errors';
 import type { Objects, ReadTx, Store, TableView } from '#manager/state/store/types';
 import { deepEqual } from '#model/base/equal';
+import { joinedCopy, requireSameCopy } from '#model/copies/record';
 import { validateSettings } from '#model/settings/validate';
 import type { Version } from '#proto/gen/swarm';
 import { type CommonFilters, hasLabels, matchesFilters } from '../filters.ts';
@@ -68,9 +69,10 @@ export class DataObjects<K extends DataKind> {
    * Throws `already_exists` if another object has the name, unless the new one may replace it. Then
    * the result is the present object if its data is the same.
    */
-  async create(object: Objects[K], mayReplace: boolean): Promise<Objects[K]> {
-    const name = object.spec?.annotations?.name ?? '';
+  async create(sent: Objects[K], mayReplace: boolean): Promise<Objects[K]> {
+    const name = sent.spec?.annotations?.name ?? '';
     const stored = await this.#store.update((tx) => {
+      const object = { ...sent, copyId: joinedCopy(tx, sent.spec?.annotations)?.id ?? '' };
       const earlier = mayReplace ? inheritedLabels(tx[this.#kind], name) : [];
       validateSettings(this.#kind, object.spec?.annotations?.labels, [{}, ...earlier]);
       const holder = this.#byName(tx, name);
@@ -81,13 +83,14 @@ export class DataObjects<K extends DataKind> {
       // Names are unique ignoring case, but services look for the exact name.
       const isSameName = holder.spec?.annotations?.name === name && !isInternal(holder);
       if (mayReplace && isSameName) {
+        requireSameCopy(tx, this.#kind, holder, object.spec?.annotations);
         this.#checks.beforeReplace?.(tx, object);
         return replaceData(tx, this.#kind, holder, object);
       }
       throw new ShoalError('already_exists', `${this.#kind} ${name} already exists`);
     });
     // The name has become free, but the object did not fit into the same transaction.
-    return stored ?? this.create(object, mayReplace);
+    return stored ?? this.create(sent, mayReplace);
   }
 
   async update(
@@ -100,6 +103,7 @@ export class DataObjects<K extends DataKind> {
       const stored = this.#find(tx, id);
       validateSettings(this.#kind, spec?.annotations?.labels, [stored.spec?.annotations?.labels]);
       const next = stored.spec && withNewLabels(stored.spec, spec);
+      requireSameCopy(tx, this.#kind, stored, next?.annotations);
       if (isCurrent(stored, meta) && deepEqual(next, stored.spec)) return stored;
       return tx.update(this.#kind, { ...stored, meta, spec: next });
     });

@@ -67,6 +67,7 @@ async function swarm(managers: number, labels: Labels = {}): Promise<Fixture> {
     agentOf: (id) => ({
       checkTaskPorts: () => assert.fail(),
       findPrograms: () => assert.fail(),
+      measureRoom: () => assert.fail(),
       tryEncryption: () => assert.fail(),
       findImage: ({ reference }) => findImage(id, reference),
     }),

@@ -21,6 +21,7 @@ import { refuseAgainstPolicy } from '../policy.ts';
 import type { ControlDeps } from '../types.ts';
 import { refuseMissingTarget } from './backup-target.ts';
 import { refuseOverCapacity } from './capacity.ts';
+import { refuseOpenCopy } from './copies.ts';
 import { refuseMissingLogDriver } from './log-driver.ts';
 import { withNetworkIds } from './networks.ts';
 import { refusePortConflicts, refuseTunnelPorts } from './ports.ts';
@@ -155,6 +156,11 @@ const rules = {
     field: 'TaskTemplate.Networks',
     rewrite: ({ view, spec }) => withNetworkIds(view, spec),
     on: { create, update, restore, rollback, importing: true, sync: imported },
+  },
+  copies: {
+    field: 'Spec',
+    check: ({ view, spec, stored }) => refuseOpenCopy(view, spec, stored),
+    on: { create, update, restore, rollback, importing: true, sync: true },
   },
   policy: {
     field: `${container}.Labels`,

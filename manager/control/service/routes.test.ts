@@ -76,6 +76,7 @@ class Swarm {
     agentOf: () => ({
       findImage: () => assert.fail(),
       findPrograms: async () => ({ missing: [] }),
+      measureRoom: () => assert.fail(),
       tryEncryption: () => assert.fail(),
       checkTaskPorts: async ({ ports }) => {
         const open = this.openPorts;

@@ -19,13 +19,14 @@ import {
   type ServiceSpec,
   type TaskSpec,
 } from '#proto/gen/swarm';
-import type { ReadTx, TableView } from '../../state/store/types.ts';
+import type { ReadTx, TableView, WriteTx } from '../../state/store/types.ts';
 import { emptyOrIncludes, matchesAnnotations } from '../filters.ts';
 import { redactService } from '../redact.ts';
 import { requireId, requireStored } from '../request.ts';
 import { refuseInDocker } from '../takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from '../types.ts';
 import { admit } from './admission.ts';
+import { joinCopy } from './copies.ts';
 import { withSignedImages } from './signatures.ts';
 import { listStatusesInTurns } from './status.ts';
 import { recordApprovals } from './volume-approvals.ts';
@@ -83,18 +84,34 @@ function createService(
   sent: ServiceSpec,
   { volumeRights: rights, mark }: CreateServiceRequest,
 ): Promise<Service> {
-  const { store, random, clock } = deps;
+  const { store, random } = deps;
   const id = newId(random);
   return store.update((tx) => {
     // Choose the name in the transaction, so that concurrent requests get different ones.
     const spec = withName(sent, tx, random);
     const attached = admit({ cause: 'create', view: tx, deps, spec, stored: undefined, rights });
     recordApprovals(tx, id, { before: undefined, after: spec.task, rights, isRollback: false });
-    // The first spec has version 0, so each update has a higher one.
-    const specVersion = { index: 0 };
-    const jobStatus = newJobStatus(spec, clock.now());
-    const init = { id, specVersion, jobStatus, creator: tx.actor, ...withAutoscaling(attached) };
-    return tx.create('service', Service.create({ ...init, creationMark: mark }));
+    const service = { ...newService(deps, tx, id, attached), copyId: joinCopy(tx, spec) };
+    return tx.create('service', { ...service, creationMark: mark });
+  });
+}
+
+/** The spec must be admitted. */
+export function newService(
+  { clock }: ControlDeps,
+  tx: WriteTx,
+  id: string,
+  spec: ServiceSpec,
+): Service {
+  // The first spec has version 0, so each update has a higher one.
+  const specVersion = { index: 0 };
+  const jobStatus = newJobStatus(spec, clock.now());
+  return Service.create({
+    id,
+    specVersion,
+    jobStatus,
+    creator: tx.actor,
+    ...withAutoscaling(spec),
   });
 }
 

@@ -33,12 +33,14 @@ export function serviceName({ spec }: Service): string {
   return spec?.annotations?.name ?? '';
 }
 
-export function hasBackupSettings({ spec }: Service): boolean {
-  return mountsWithBackups(spec?.task).length > 0;
+/** A copy of a stack keeps the labels, and gets no backups. */
+export function hasBackupSettings({ spec, copyId }: Service): boolean {
+  return copyId === '' && mountsWithBackups(spec?.task).length > 0;
 }
 
 /** A service may mount a volume twice, and have the settings in only one of the mounts. */
 function settingsMount({ service, mount }: ServiceVolume): Mount | undefined {
+  if (!hasBackupSettings(service)) return undefined;
   return mountsWithBackups(service.spec?.task).find(({ source }) => source === mount.source);
 }
 

@@ -5,7 +5,9 @@ import { isDisposable } from '#model/volumes/away';
 import { isMarkedShared } from '#model/volumes/local-data';
 
 /** Backup settings overrule the labels of the service: a disposable database may keep its dump there. */
-export function needsBackup({ service: { spec }, mount, isUnwritten }: ServiceVolume): boolean {
+export function needsBackup({ service, mount, isUnwritten }: ServiceVolume): boolean {
+  const { spec, copyId } = service;
+  if (copyId !== '') return false;
   if (hasBackupLabels(mount)) return true;
   if (isUnwritten) return false;
   return !isDisposable(spec) && !isMarkedShared(mount.target, spec?.annotations?.labels);

@@ -1,4 +1,5 @@
 /** Finds what the services need, and no backup target would bring back. Pure. */
+
 import { serviceVolumes } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
 import { digestIn, savedImages } from '#model/backups/saved-images';
@@ -7,6 +8,7 @@ import { writtenPathsIn } from '#model/volumes/anonymous';
 import { BlockedVolumes } from '#model/volumes/blocked';
 import { isDataPath } from '#model/volumes/data-mounts';
 import { trackedVolumes } from '#model/volumes/tracked';
+import type { Service } from '#proto/gen/swarm';
 import { type BackupOmission, BackupOmissionKind as Kind, MountType } from '#proto/gen/swarm';
 import { placeKey, serviceName } from './configured.ts';
 import { neededImages } from './images/plan.ts';
@@ -34,8 +36,12 @@ function volumes(view: ReadTx): BackupOmission[] {
     .map(({ name, hostname }) => ({ kind: Kind.VOLUME, name, place: hostname }));
 }
 
+function originals(view: ReadTx): Service[] {
+  return view.service.all().filter(({ copyId }) => copyId === '');
+}
+
 function mounts(view: ReadTx): BackupOmission[] {
-  return view.service.all().flatMap((service) =>
+  return originals(view).flatMap((service) =>
     (service.spec?.task?.container?.mounts ?? []).flatMap(({ type, source, volumeOptions }) => {
       const fields = { name: source, place: serviceName(service) };
       if (type === MountType.BIND && isDataPath(source)) return { ...fields, kind: Kind.BIND };
@@ -46,7 +52,7 @@ function mounts(view: ReadTx): BackupOmission[] {
 }
 
 function anonymousVolumes(view: ReadTx): BackupOmission[] {
-  return view.service.all().flatMap((service) =>
+  return originals(view).flatMap((service) =>
     view.task
       .where('service', service.id)
       .flatMap((task) => writtenPathsIn(task, service.spec))

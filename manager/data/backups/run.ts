@@ -39,6 +39,10 @@ export function planRun(view: ReadTx, request: RunBackupRequest): RunPlan {
       .map(({ nodeId, hostname }) => ({ name: one, nodeId, hostname }));
   const isLeftOut = (volume: UnusedVolume): boolean =>
     node === '' && isUnusedCopy(view, volume, inventory);
+  if (inventory.some((one) => one.name === name && one.service.copyId !== '')) {
+    const why = 'it belongs to a copy of a stack; "shoal volume backup" saves it to a file';
+    throw new ShoalError('failed_precondition', `cannot back up volume ${name}: ${why}`);
+  }
   const places = presentOf(name);
   if (places[0] === undefined) throw missing(name, node);
   if (places.every(isLeftOut)) throw onlyUnused(places[0]);

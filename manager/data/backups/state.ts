@@ -1,4 +1,5 @@
 /** Decides when a target gets the cluster's state. Pure. */
+
 import { sha256Hex } from '#lib/sha256';
 import type { ReadTx } from '#manager/state/store/types';
 import { aheadMsMax } from '#manager/tasks/cron/decide';
@@ -6,6 +7,7 @@ import { alertFailures, alertLedgers } from '#model/alerts/records';
 import { savedImages } from '#model/backups/saved-images';
 import { backupTargets } from '#model/backups/targets';
 import { msOfTimestamp } from '#model/base/time';
+import { stackCopies } from '#model/copies/record';
 import { roleChanges } from '#model/events/role-changes';
 import { problemRecords } from '#model/problems/open';
 import { volumeOperations } from '#model/volumes/operations';
@@ -23,7 +25,7 @@ export type Digests = Pick<BackupTarget, 'stateDigest' | 'ownersDigest'>;
 /** These need no new backup. Backups change most of them; one that fails becomes a problem. */
 const bookkeepingKinds = [
   ...[backupTargets, savedImages, trackedVolumes, volumeOperations, nodeOutages],
-  ...[problemRecords, alertLedgers, alertFailures, roleChanges],
+  ...[problemRecords, alertLedgers, alertFailures, roleChanges, stackCopies],
 ].map(({ kind }) => kind);
 
 function versionsOf(objects: readonly { id: string; meta: Meta | undefined }[]): string[] {
@@ -34,7 +36,10 @@ function versionsOf(objects: readonly { id: string; meta: Meta | undefined }[]):
 export function digestsOf(view: ReadTx): Digests {
   const { cluster, service, secret, config, network } = view;
   const objects = [
-    [cluster, service, secret, config, network].map((table) => versionsOf(table.all())),
+    versionsOf(cluster.all()),
+    [service, secret, config, network].map((table) =>
+      versionsOf(table.all().filter(({ copyId }) => copyId === '')),
+    ),
     versionsOf(view.resource.all().filter(({ kind }) => !bookkeepingKinds.includes(kind))),
     view.node.all().map(({ id, spec }) => [id, spec]),
     backupTargets.all(view).map(({ spec }) => spec),

@@ -107,11 +107,14 @@ export function startTasks(tx: WriteTx, stored: Rebuild, allowsEmpty: boolean): 
   return { ...rebuild, phase: RebuildPhase.STARTING };
 }
 
+/** A rebuild, or a copy of a stack. */
+type Loading = Pick<Rebuild, 'volumes'>;
+
 /**
  * The volumes whose load commands must run. A dump replaces what its database has, so it is loaded
  * only if a volume of its stack starts empty, and none has survived with newer data.
  */
-export function dueLoads({ volumes }: Rebuild): RebuildVolume[] {
+export function dueLoads({ volumes }: Loading): RebuildVolume[] {
   return volumes.filter(({ loadCommand, outcome, stack }) => {
     if (loadCommand === '' || (outcome !== Outcome.DUE && outcome !== Outcome.RESTORED))
       return false;
@@ -120,7 +123,7 @@ export function dueLoads({ volumes }: Rebuild): RebuildVolume[] {
   });
 }
 
-function withLoad(rebuild: Rebuild, key: string, change: Partial<RebuildVolume>): Rebuild {
+function withLoad<T extends Loading>(rebuild: T, key: string, change: Partial<RebuildVolume>): T {
   const volumes = rebuild.volumes.map((one) =>
     loadKeyOf(one) === key ? { ...one, ...change } : one,
   );
@@ -128,18 +131,18 @@ function withLoad(rebuild: Rebuild, key: string, change: Partial<RebuildVolume>)
 }
 
 /** Of two commands that want to run a load, only the first may. */
-export function withLoadExec(
-  rebuild: Rebuild,
+export function withLoadExec<T extends Loading>(
+  rebuild: T,
   { name, execId, formerExecId }: Pick<AdvanceRebuildRequest, 'name' | 'execId' | 'formerExecId'>,
-): Rebuild {
+): T {
   const due = dueLoads(rebuild).find((one) => loadKeyOf(one) === name);
   if (due === undefined || ![formerExecId, execId].includes(due.loadExecId)) {
-    throw new ShoalError('aborted', 'another "shoal cluster restore" has begun this load');
+    throw new ShoalError('aborted', 'another command has begun this load');
   }
   return withLoad(rebuild, name, { loadExecId: execId });
 }
 
-export function withLoaded(rebuild: Rebuild, key: string): Rebuild {
+export function withLoaded<T extends Loading>(rebuild: T, key: string): T {
   return withLoad(rebuild, key, { loadCommand: '' });
 }
 

@@ -99,10 +99,12 @@ function passedOverOf(facts: Facts, nodeId: string, name: string, chosen?: Backu
     }));
 }
 
-function choose(facts: Facts, fromNode: string, names: readonly string[]): Choice {
+type Wanted = Partial<RestoreBackupRequest>;
+
+function choose(facts: Facts, fromNode: string, names: readonly string[], how: Wanted): Choice {
   const volumeName = names.find((name) => hasBackups(facts, fromNode, name));
   if (volumeName === undefined) return { volumes: [], notes: [] };
-  const wanted = { volumeName, fromNode, isRecovery: true, allowsEmpty: true };
+  const wanted = { volumeName, fromNode, allowsEmpty: true, ...how };
   try {
     return chooseBackups({ ...facts, request: RestoreBackupRequest.create(wanted) });
   } catch (error) {
@@ -120,7 +122,10 @@ function usedBy(services: readonly Service[]): Partial<RebuildVolume> {
   return { serviceNames: asSet(services.map(serviceName)), stack };
 }
 
-function withoutBackup(services: readonly Service[], reason: string): Partial<RebuildVolume> {
+export function withoutBackup(
+  services: readonly Service[],
+  reason: string,
+): Partial<RebuildVolume> {
   const outcome = services.every(needsNoData) ? Outcome.DISPOSABLE : Outcome.LOST;
   return { ...usedBy(services), outcome, reason };
 }
@@ -139,17 +144,18 @@ function unsaved(claims: readonly ServiceVolume[], hasSettings: boolean): Partia
   };
 }
 
-function planVolumes(facts: Facts): DataPlan {
+/** Plans the chosen volumes of the inventory, and those that must stay together with them. */
+export function planVolumes(facts: Facts, wanted: readonly ServiceVolume[], how: Wanted): DataPlan {
   const { view, inventory } = facts;
   const claims = Map.groupBy(inventory, placeKey);
   const configured = new Map(configuredVolumes(view).map((one) => [placeKey(one), one]));
   const planned = new Map<string, RebuildVolume>();
   const notes: string[] = [];
-  for (const first of inventory) {
+  for (const first of wanted) {
     if (planned.has(placeKey(first))) continue;
     const [{ nodeId }, group] = [first, planned.size];
     const names = volumeGroup(view, nodeId, first.name, inventory);
-    const { obstacle, ...chosen } = choose(facts, nodeId, names);
+    const { obstacle, ...chosen } = choose(facts, nodeId, names, how);
     notes.push(...chosen.notes);
     const isTied = nodeTieOf(view, nodeId, names, inventory) !== undefined;
     for (const name of names) {
@@ -239,7 +245,10 @@ export function withoutUndone(
 /** The former nodes must be down in the view. */
 export function planData(listing: Listing, isRehearsal: boolean): DataPlan {
   const { view } = listing;
-  const { volumes, notes } = planVolumes({ ...listing, inventory: serviceVolumes(view) });
+  const inventory = serviceVolumes(view);
+  const { volumes, notes } = planVolumes({ ...listing, inventory }, inventory, {
+    isRecovery: true,
+  });
   // A rehearsal has made empty volumes of all shares.
   const others = [...planFolders(view), ...(isRehearsal ? [] : planShares(view))];
   const numbered = others.map((one, index) =>

@@ -2,6 +2,7 @@
 
 import { closedTaskSpec } from '#manager/model/rehearsal/tasks';
 import { isActive, isTerminal, observedState } from '#model/base/task-state';
+import { stackCopies } from '#model/copies/record';
 import { settings } from '#model/settings/table';
 import { isOpen, volumeOperations } from '#model/volumes/operations';
 import {
@@ -14,6 +15,7 @@ import {
   type RootCA,
   type Service,
   type ServiceSpec,
+  StackCopyPhase,
   type StoreSnapshot,
   type Task,
   type TaskSpec,
@@ -77,13 +79,21 @@ function isOpenOperation(resource: Resource): boolean {
   return resource.kind === volumeOperations.kind && isOpen(volumeOperations.of(resource));
 }
 
+/** Its volumes have no backups. The leader removes the rest of it. */
+function withCopyRemoved(resource: Resource): Resource {
+  if (resource.kind !== stackCopies.kind) return resource;
+  const copy = { ...stackCopies.of(resource), phase: StackCopyPhase.REMOVING };
+  return stackCopies.resourceOf(copy.stack, copy, { meta: resource.meta });
+}
+
 export function forRebuild(snapshot: StoreSnapshot): StoreSnapshot {
   return {
     ...snapshot,
     clusters: snapshot.clusters.map((cluster) => withoutLabels(cluster, addressLabels)),
     nodes: snapshot.nodes.map(asLost),
-    tasks: endedTasks(snapshot.tasks),
-    resources: snapshot.resources.filter((resource) => !isOpenOperation(resource)),
+    services: snapshot.services.filter(({ copyId }) => copyId === ''),
+    tasks: endedTasks(snapshot.tasks.filter(({ copyId }) => copyId === '')),
+    resources: snapshot.resources.filter((one) => !isOpenOperation(one)).map(withCopyRemoved),
   };
 }
 

@@ -1,4 +1,5 @@
 /** Makes the calls of one operation to its nodes, and keeps what they have answered. */
+
 import { isShoalError, ShoalError } from '#lib/errors';
 import { orderOf } from '#lib/restic/order';
 import type { CallOptions } from '#lib/rpc/types';
@@ -6,7 +7,7 @@ import { printable } from '#lib/text/printable';
 import { serviceVolumes } from '#manager/state/places/inventory';
 import type { WriteTx } from '#manager/state/store/types';
 import { imageTasks } from '#manager/tasks/scheduler/volumes/destination';
-import { stackOf } from '#model/access/roles';
+import { stackLabel, stackOf } from '#model/access/roles';
 import { warningPrefix } from '#model/backups/command';
 import {
   damagedDownload,
@@ -16,6 +17,7 @@ import {
 } from '#model/backups/damage';
 import { accessOf } from '#model/backups/targets';
 import { msOfTimestamp } from '#model/base/time';
+import { copyLabel } from '#model/copies/names';
 import { isBuilt } from '#model/images/built';
 import { withCurrentLogin } from '#model/images/login';
 import { holderOf, isCopy, putOperation, volumeNamesOf } from '#model/volumes/operations';
@@ -197,8 +199,10 @@ export class OperationCalls {
     const volumes = operation.volumes.map(({ name, backup }) => {
       const adopted = this.#adopted.get(name);
       const mount = inventory.find((one) => one.name === name)?.mount;
+      const { copyId, stack } = operation;
+      const ofCopy = copyId === '' ? {} : { [copyLabel]: copyId, [stackLabel]: stack };
       return AdoptedVolume.create({
-        labels: adopted?.labels ?? mount?.volumeOptions?.labels ?? {},
+        labels: { ...(adopted?.labels ?? mount?.volumeOptions?.labels), ...ofCopy },
         sizeBytes: backup?.sizeBytes ?? adopted?.sizeBytes ?? 0,
       });
     });

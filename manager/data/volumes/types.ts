@@ -16,6 +16,7 @@ export type VolumeAgent = Pick<
   | 'releaseVolumes'
   | 'setAsideVolume'
   | 'removeMovedCopy'
+  | 'removeStackCopy'
   | 'captureVolumes'
   | 'uploadVolume'
   | 'downloadVolume'

@@ -16,7 +16,7 @@ import {
   swarmLabels,
 } from '#model/alerts/records';
 import { msOfTimestamp, timestampOfMs } from '#model/base/time';
-import { openProblems, problemRecords } from '#model/problems/open';
+import { alarmingProblems, problemRecords } from '#model/problems/open';
 import { secretNamed } from '#model/secrets/named';
 import { settings } from '#model/settings/table';
 import { AlertLedger, AlertMessage } from '#proto/gen/swarm';
@@ -150,7 +150,8 @@ export class Alerter {
       return unmuteMs;
     }
     const facts = {
-      ...{ open: openProblems(store.view), mutes: alertMutes.all(store.view) },
+      open: alarmingProblems(store.view),
+      mutes: alertMutes.all(store.view),
       ...{ ledger: stored ?? AlertLedger.create(), nowMs: clock.now() },
       monotonicMs: clock.monotonic(),
     };

@@ -50,6 +50,7 @@ const descriptions: Readonly<Record<FilterName, Describe>> = {
   'image-mounts': feature('needs mounts of type image', 'Run a current shoald on'),
   swap: feature('has swap settings', 'Run a current shoald on'),
   'one-off': feature('runs for a connected user', 'Run a current shoald on'),
+  copy: feature('belongs to a copy of a stack', 'Run a current shoald on'),
   constraint: (scope, task) =>
     [...new Set(task.spec?.placement?.constraints)].map((text) => constraint(scope, task, text)),
   'host-access': feature('needs privileges, devices or host namespaces', 'Run a current shoald on'),

@@ -17,7 +17,7 @@ import { readyFilter } from '#manager/tasks/scheduler/filters/ready';
 import { isPending } from '#manager/tasks/scheduler/mirror';
 import { NodeInfo } from '#manager/tasks/scheduler/node-info';
 import { rfc3339, timestampOfMs } from '#model/base/time';
-import { isBetweenRuns, nextDueMs } from '#model/schedule/status';
+import { isBetweenRuns, nextDueMs, runsInCopies } from '#model/schedule/status';
 import { isGlobal } from '#model/service/defaults';
 import { isJob, isOfIteration } from '#model/service/iteration';
 import {
@@ -50,6 +50,10 @@ export async function explainService(
   agentOf?: AgentOf,
 ): Promise<GetServiceExplanationResponse> {
   if (scope.service.runsInDocker) return explainHold(scope);
+  if (scope.service.awaitsData)
+    return { summary: 'waits for the volumes of its copy', problems: [] };
+  if (runsInCopies(scope.service))
+    return { summary: 'is a drill, whose results "shoal backup status" shows', problems: [] };
   const slots = wantedSlots(scope);
   const all = await diagnosesOf(scope, agentOf, slots);
   const cut = all.length > listedMax ? `; ${listedMax} of ${all.length} reasons are shown` : '';

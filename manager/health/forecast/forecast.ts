@@ -1,9 +1,11 @@
 /** Says what would happen if a node lost its power now. Pure. */
+
 import { printable } from '#lib/text/printable';
 import { reservesResources } from '#manager/tasks/orchestrator/depends-on/wait';
 import { stackOf } from '#model/access/roles';
 import { isWanted } from '#model/base/task-state';
 import { hostnameOf } from '#model/node/basics';
+import { isDrill } from '#model/schedule/schedule';
 import { isScheduled } from '#model/schedule/status';
 import { writtenPathsIn } from '#model/volumes/anonymous';
 import { type Forecast, LossEffect, LossEffectOutcome, type Service } from '#proto/gen/swarm';
@@ -43,7 +45,9 @@ function rehearse(loss: Loss, hit: readonly Service[], verdicts: Verdicts): void
   }
   for (const service of loss.view.service
     .all()
-    .filter((one) => isScheduled(one) && !one.runsInDocker)) {
+    .filter(
+      (one) => isScheduled(one) && !one.runsInDocker && !isDrill(one.spec) && one.copyId === '',
+    )) {
     const tasks = rehearsal.nextRunOf(service);
     note(service, judgeNextRun({ ...loss, service, tasks, recoveries, critical }));
   }
@@ -66,7 +70,7 @@ function serviceEffects(loss: Loss): LossEffect[] {
   const lost = view.task.where('node', node.id).filter(isWanted);
   const hit = [...new Set(lost.map(({ serviceId }) => serviceId))]
     .flatMap((id) => view.service.get(id) ?? [])
-    .filter((service) => !isScheduled(service));
+    .filter((service) => !isScheduled(service) && service.copyId === '');
   const verdicts: Verdicts = new Map();
   rehearse(loss, hit, verdicts);
   // Which service comes first for the room that is left is chance.

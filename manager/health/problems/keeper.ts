@@ -16,10 +16,12 @@ import { deepEqual } from '#model/base/equal';
 import { followedStacks } from '#model/git/followed';
 import { problemRecords } from '#model/problems/open';
 import { rebuilds } from '#model/rebuild/record';
+import { runsInCopies } from '#model/schedule/status';
 import { type Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { judgeAlerts } from './alerts.ts';
 import { judgeBackups } from './backups.ts';
 import { judgeRoots } from './certificates.ts';
+import { judgeDrill, judgeRemovals, withCopiesMarked } from './copies.ts';
 import { judgeDrains } from './drains.ts';
 import { judgeFloating } from './floating.ts';
 import { judgeFollowedStacks } from './git.ts';
@@ -170,6 +172,7 @@ export class ProblemKeeper extends ReconcileLoop {
       this.#ports.forget(id);
       return [];
     }
+    if (runsInCopies(service)) return judgeDrill(service, this.#deps.clock.now());
     const [timeline, reaped] = [this.#timeline, this.#reaped.of(id)];
     const leadsForMs = this.#deps.clock.monotonic() - this.#startedMs;
     const owns = (one: Problem): boolean => one.objectType === 'service' && one.serviceId === id;
@@ -232,10 +235,11 @@ export class ProblemKeeper extends ReconcileLoop {
       judgeAlerts(view),
       judgeRebuild(view),
       judgeFollowedStacks(view),
+      judgeRemovals(view),
       judgeUsers(view, nowMs),
       judgeRoots(view, nowMs),
     ].flat();
-    const symptoms = withFaultsAsRoots(view, found, nowMs);
+    const symptoms = withFaultsAsRoots(view, withCopiesMarked(view, found), nowMs);
     const stored = problemRecords.all(store.view);
     // After --force-new-cluster, the leader knows at once that no manager is missing.
     const kept = stored.filter(({ id }) => id !== ids.majority || voters().length !== 1);

@@ -320,7 +320,8 @@ function judgeFollowing({ service }: Scope, diagnoses: readonly Explained[]): Sy
 }
 
 export async function judgeService(scope: ServiceFacts): Promise<Symptom[]> {
-  if (scope.service.runsInDocker || scope.service.pendingDelete) return [];
+  const { runsInDocker, awaitsData, pendingDelete } = scope.service;
+  if (runsInDocker || awaitsData || pendingDelete) return [];
   const diagnoses = await diagnosesOf(scope);
   const judges = [
     judgeTasks,

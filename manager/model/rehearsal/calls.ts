@@ -21,7 +21,7 @@ export const inwardCalls: ReadonlySet<string> = new Set([
   ...['createConfig', 'updateConfig', 'removeConfig'],
   ...['moveVolume', 'useVolume', 'abandonVolume', 'acceptDiscards'],
   ...['restoreBackup', 'restoreBackupCopy', 'cancelVolumeOperation'],
-  ...['updateBackupTarget', 'removeBackupTarget'],
+  ...['updateBackupTarget', 'removeBackupTarget', 'advanceStackCopy'],
 ]);
 
 const takeOver = 'take a Docker Swarm over';
@@ -33,6 +33,7 @@ export const outwardCalls: Readonly<Record<string, string>> = {
   runBackup: 'make a backup',
   createBackupTarget: 'create a backup target',
   checkBackupTarget: 'check or repair a backup target',
+  copyStack: 'copy a stack',
   testAlerts: 'send an alert',
   followStack: 'follow a repository',
   syncStack: 'sync a stack with its repository',

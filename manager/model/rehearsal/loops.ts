@@ -35,6 +35,7 @@ export const loopStarts = {
   volumeOperations: 'always',
   volumeChores: 'always',
   drainer: 'always',
+  copies: 'always',
   problems: 'always',
   deploymentLogs: 'always',
   schedules: 'outward',
@@ -46,6 +47,7 @@ export const loopStarts = {
   backups: 'outward',
   alerts: 'outward',
   git: 'outward',
+  drills: 'outward',
 } as const satisfies Record<string, LoopStart>;
 
 export type LoopName = keyof typeof loopStarts;

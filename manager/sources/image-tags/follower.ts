@@ -60,7 +60,7 @@ function questionOf({ spec }: Service, { name, registry }: FollowPolicy): Questi
 }
 
 function subjectOf(view: ReadTx, service: Service): Subject | undefined {
-  const policy = followPolicyOf(service.spec);
+  const policy = service.copyId === '' ? followPolicyOf(service.spec) : undefined;
   return policy && { service, policy, revisions: listRevisions(view, service) };
 }
 

@@ -9,6 +9,7 @@ import { replicaVolumes } from '#model/volumes/replica-volumes';
 import type { StoreEvent, StoreRecord } from '#proto/gen/swarm';
 import { attributesOf } from './attributes.ts';
 import { certificateEvent } from './certificates.ts';
+import { copyEvent } from './copies.ts';
 import { deploymentEvent } from './deployment.ts';
 import { operationEvent, type ResourceChange, targetEvent, trackedEvent } from './storage.ts';
 
@@ -47,6 +48,7 @@ const eventsByKind: Readonly<Record<string, EventOf>> = {
   'shoal.deployment': deploymentEvent,
   'shoal.replica-volumes': volumeReset,
   'shoal.role-change': roleEvent,
+  'shoal.stack-copy': copyEvent,
   'shoal.volume': trackedEvent,
   'shoal.volume-operation': operationEvent,
 } satisfies Record<KindWith<{ hasEvents: true }>, EventOf>;

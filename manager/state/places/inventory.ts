@@ -35,6 +35,7 @@ export function nextTaskOf(service: Service, record: ReplicaVolumes): Task {
   return Task.create({
     id: 'next',
     serviceId: service.id,
+    copyId: service.copyId,
     slot: isSlot(record) ? Number(record.replica) : 0,
     spec: service.spec?.task,
     serviceAnnotations: service.spec?.annotations,

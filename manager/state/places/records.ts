@@ -29,6 +29,8 @@ import { learn } from './learn.ts';
 export function replicaOf(view: ReadTx, task: Task): ReplicaKey | undefined {
   if (task.serviceId === '' || nodeBoundSources(task.spec).length === 0) return undefined;
   const service = view.service.get(task.serviceId);
+  // The records of a copy go with it, although a node that was down still has its task.
+  if (service === undefined && task.copyId !== '') return undefined;
   const isGlobal =
     service === undefined
       ? task.slot === 0 && task.jobIteration === undefined

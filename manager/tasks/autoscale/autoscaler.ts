@@ -66,7 +66,8 @@ export class Autoscaler extends ReconcileLoop {
   /** Starts over if the policy has changed. A user who has just set it sees its effect at once. */
   #track(service: Service, isEager: boolean): void {
     const serviceId = service.id;
-    const policy = service.runsInDocker ? undefined : activeScalePolicy(service.spec);
+    const isExempt = service.runsInDocker || service.copyId !== '';
+    const policy = isExempt ? undefined : activeScalePolicy(service.spec);
     if (deepEqual(policy, this.#tracked.get(serviceId)?.policy)) return;
     this.#tracked.delete(serviceId);
     if (policy === undefined) return;

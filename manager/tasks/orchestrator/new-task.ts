@@ -26,6 +26,7 @@ export function newTask(
   return Task.create({
     id: info.newId(),
     serviceId: service.id,
+    copyId: service.copyId,
     slot: key.slot,
     nodeId: key.nodeId,
     spec: spec?.task,

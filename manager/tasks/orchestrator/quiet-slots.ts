@@ -117,6 +117,7 @@ export class QuietSlots {
 /** Releases, moves, primaries, ready checks and waits for other services count over all slots. */
 function hasIndependentSlots(service: Service): boolean {
   if (service.primary !== undefined || hasReadyCheck(service.spec?.task)) return false;
+  if (service.awaitsData) return false;
   if (service.runsInDocker || openRelease(service) !== undefined || isSideBySide(service))
     return false;
   if ((service.rebalance?.moves.length ?? 0) > 0 || service.earlierRevision) return false;

@@ -3,16 +3,17 @@
 import type { Random } from '#lib/random';
 import { type ReadTx, slotKey } from '#manager/state/store/types';
 import { newTaskId } from '#model/base/container-ids';
+import { runsInCopies } from '#model/schedule/status';
 import type { ServiceMode } from '#model/service/defaults';
 import type { Timestamp } from '#proto/gen/google';
 import type { Node, Service, Task } from '#proto/gen/swarm';
 import { planGlobal } from './global/plan.ts';
+import { planHeldService } from './held-service.ts';
 import { planGlobalJob } from './jobs/global-job.ts';
 import { planReplicatedJob } from './jobs/replicated-job.ts';
 import type { Plan, PlanInput } from './plan.ts';
 import { QuietSlots } from './quiet-slots.ts';
 import { planReplicated } from './replicated/plan.ts';
-import { planServiceInDocker } from './service-in-docker.ts';
 import { compareSlotKeys, type Grouping, type SlotKey, slotKeyOf } from './slot.ts';
 import type { StoredTimes } from './stored-times.ts';
 import { SpecComparer } from './update/spec-comparer.ts';
@@ -95,10 +96,8 @@ export class ServicePlanner {
   /** The plan for all slots. `plan` must give the same steps. */
   planFromScratch(view: ReadTx, service: Service): { info: PlanInput; plan: Plan } {
     const info = this.#info(view, service, view.task.where('service', service.id));
-    return {
-      info,
-      plan: service.runsInDocker ? planServiceInDocker(info) : this.#rules.plan(info),
-    };
+    const isHeld = service.runsInDocker || service.awaitsData || runsInCopies(service);
+    return { info, plan: isHeld ? planHeldService(info) : this.#rules.plan(info) };
   }
 
   #planSome(view: ReadTx, service: Service, quiet: QuietSlots): Planned | undefined {

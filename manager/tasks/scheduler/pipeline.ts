@@ -9,6 +9,7 @@ import type { BlockedVolumes } from '#model/volumes/blocked';
 import type { Task } from '#proto/gen/swarm';
 import {
   carriedFilesFilter,
+  copyFilter,
   encryptionFilter,
   hostAccessFilter,
   httpCheckFilter,
@@ -51,6 +52,7 @@ export const filterMakers = {
   'image-mounts': imageMountsFilter,
   swap: swapFilter,
   'one-off': oneOffFilter,
+  copy: copyFilter,
   constraint: constraintFilter,
   'host-access': hostAccessFilter,
   'secret-env': secretEnvFilter,

@@ -184,7 +184,7 @@ export class Scheduler implements Planner {
       nodeId: step.nodeId,
       assignedGenericResources: step.generic,
       hostAccessAllowed: grantHostAccess(tx, task),
-      isIsolated: isRehearsal(tx),
+      isIsolated: task.copyId !== '' || isRehearsal(tx),
       localVolumes: claimVolumes(tx, task, node),
       status: this.#status(task, {
         state: TaskState.ASSIGNED,

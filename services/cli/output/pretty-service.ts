@@ -5,6 +5,7 @@ import { humanMemory } from '#lib/text/memory';
 import { durationText } from '#lib/text/units';
 import { nanosPerCpu } from '#lib/time-units';
 import { zeroTimeText } from '#model/base/time';
+import { timesIn } from '#model/schedule/times';
 import { settings } from '#model/settings/table';
 import { entriesOf } from '#model/settings/values';
 import type { JobScheduleJson, ServiceJson } from '#services/shared/api-types/cluster';
@@ -75,7 +76,7 @@ function schedule({ Spec, JobStatus }: ServiceJson, nowMs: number): string {
   const { LastExecution = zeroTimeText, Schedule } = JobStatus;
   const { NextExecution, SkippedAt, SkipReason } = Schedule;
   const hasRun = LastExecution !== zeroTimeText;
-  const times = Spec.Labels?.[settings.schedule.name];
+  const times = timesIn(Spec.Labels);
   const never = times === undefined ? 'never: the schedule was removed' : 'never: it is invalid';
   const isQueued = NextExecution !== undefined && Date.parse(NextExecution) < nowMs;
   return block('Schedule', [

@@ -11,7 +11,7 @@ import { slices } from '#lib/slices';
 import { readUsage } from '#machine/containers/stats/read-usage';
 import type { UsageDeps } from '#machine/containers/stats/watch-usage';
 import type { ReadTx } from '#manager/state/store/types';
-import { openProblems } from '#model/problems/open';
+import { alarmingProblems } from '#model/problems/open';
 import { type AgentState, agentFamilies } from './families/agent.ts';
 import { certificateFamilies, readCertificates } from './families/certificates.ts';
 import { clusterFamilies, readCluster } from './families/cluster.ts';
@@ -85,7 +85,7 @@ export class Exporter {
       manager: async () => render(managerFamilies, deps.manager()),
       cluster: () => this.#cluster(),
       certificates: () => this.#ofLeader(certificateFamilies, readCertificates),
-      problems: () => this.#ofLeader(problemFamilies, openProblems),
+      problems: () => this.#ofLeader(problemFamilies, alarmingProblems),
       roles: () => this.#ofLeader(roleFamilies, (view) => view),
       storage: () => this.#ofLeader(storageFamilies, (view) => readStorage(view, deps.clock.now())),
     };

@@ -58,7 +58,13 @@ export interface LocalManagerOptions {
 /** What a manager uses to reach systems outside the swarm. */
 export type OutsideDeps = Pick<
   ManagerDeps,
-  'tagDigests' | 'verifier' | 'acmeNetwork' | 'alertNetwork' | 'gitRunner' | 'repositories'
+  | 'tagDigests'
+  | 'verifier'
+  | 'acmeNetwork'
+  | 'alertNetwork'
+  | 'gitRunner'
+  | 'drillRunner'
+  | 'repositories'
 > & { readonly openProbe?: OpenProbe };
 
 export interface LocalManagerDeps extends OutsideDeps {
@@ -151,6 +157,7 @@ export class LocalManager {
         acmeNetwork: deps.acmeNetwork,
         alertNetwork: deps.alertNetwork,
         gitRunner: deps.gitRunner,
+        drillRunner: deps.drillRunner,
         ...{ repositories: deps.repositories, backUpState },
         imageFiles: this.#imageFilesOf(paths, deps),
         notifyOwnAgent: deps.notifyOwnAgent,

@@ -3,6 +3,7 @@
 import type { DiskSpace } from '#lib/disk/space';
 import type { LocalImage } from '#machine/images/image-store';
 import { isTagged, repositoryOf } from '#machine/images/match';
+import { isImageOfCopy } from '#model/copies/names';
 import { keptDeployments } from '#model/images/built';
 import type { ImageNames } from '#proto/gen/shoal';
 
@@ -59,8 +60,11 @@ export const sweeps = {
   older: { ...built, keptDeployments: onFullDisk, keptTags: 0 },
 } as const satisfies Record<string, Sweep>;
 
+/** Each copy of a stack has tags of its own, which would stay for good. */
 function idsOfNewestTags(records: readonly ImageRecord[], count: number): string[] {
-  const tagged = records.filter(isTagged).sort((a, b) => b.createdAt.localeCompare(a.createdAt));
+  const tagged = records
+    .filter((one) => isTagged(one) && !isImageOfCopy(one.name))
+    .sort((a, b) => b.createdAt.localeCompare(a.createdAt));
   return [...Map.groupBy(tagged, ({ name }) => repositoryOf(name)).values()].flatMap((own) =>
     own.slice(0, count).map(({ configDigest }) => configDigest),
   );

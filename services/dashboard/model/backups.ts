@@ -1,5 +1,9 @@
 /** Sums up the backups of volumes and of the cluster's state in a word and a colour. */
-import type { BackupTargetJson, VolumeBackupJson } from '#services/shared/api-types/backups';
+import type {
+  BackupTargetJson,
+  DrillJson,
+  VolumeBackupJson,
+} from '#services/shared/api-types/backups';
 import type { OperationJson } from '#services/shared/api-types/volume-operations';
 import type { ServiceRow } from '../overview.ts';
 import { type ProblemList, worstHealth } from './problems.ts';
@@ -26,6 +30,12 @@ export function targetHealth(problems: ProblemList, target: BackupTargetJson): H
   return target.Warning === undefined
     ? problems.sound('In use')
     : { label: 'In use', tone: 'idle' };
+}
+
+export function drillHealth({ Warning, NextAt, PassedAt }: DrillJson): Health {
+  if (Warning !== undefined) return { label: 'Drill problem', tone: 'warn' };
+  if (NextAt === undefined) return { label: 'Under way', tone: 'busy' };
+  return PassedAt ? { label: 'Passed', tone: 'good' } : { label: 'Scheduled', tone: 'idle' };
 }
 
 /** The outcome of one operation, like the state of a task. */

@@ -53,6 +53,7 @@ export function eventText(
   { Type, Action, Actor: { Attributes = {} } }: EventJson,
 ): string {
   if (Type === 'volume' || Type === 'backup-target') return storageText(Action, Attributes);
+  if (Type === 'copy') return `${actionTexts[Action] ?? Action}, as a copy of ${Attributes.source}`;
   if (Type === 'role') return Attributes.message ?? Action;
   const { deployment, commit } = Attributes;
   const version = deployment ? `deployment ${versionText(Number(deployment), commit)}` : '';

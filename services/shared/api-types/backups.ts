@@ -39,6 +39,7 @@ export interface ChosenBackupJson {
 
 /** The answer to `GET /shoal/v1/backups/status`. */
 export type BackupStatusJson = ReturnType<typeof backupStatusJson>;
+export type DrillJson = Item<NonNullable<BackupStatusJson['Drills']>>;
 export type VolumeBackupJson = Item<BackupStatusJson['Volumes']>;
 
 /** The answer to `POST /shoal/v1/backups/run`. */

@@ -7,8 +7,8 @@
 import { json } from 'node:stream/consumers';
 import { assert } from '#lib/assert';
 import { type GitOrder, sandbox } from '#model/git/order';
+import { unattendedContext } from '#services/workflows/context/unattended';
 import { checkOut } from './checkout.ts';
-import { unattendedContext } from './context.ts';
 import { deployCommit } from './deploy.ts';
 
 async function main(): Promise<void> {

@@ -1,4 +1,4 @@
-/** Runs the load command of a dump once. It goes on in its task if the client dies. */
+/** Runs the load command of each dump once. It goes on in its task if the client dies. */
 
 import { visible } from '#lib/text/visible';
 import { shellFor } from '#model/backups/shell';
@@ -7,16 +7,30 @@ import type { RebuildJson } from '#services/shared/api-types/target-restore';
 import type { ExecJson } from '#services/shared/api-types/tasks';
 import { hasStatus, path } from '#services/shared/client/api';
 import { NotYet, until } from '#services/shared/client/wait';
-import type { UserContext } from '#services/workflows/context/context';
+import type { UserContext, WorkflowContext } from '#services/workflows/context/context';
+import type { WaitFlags } from '#services/workflows/deploy/wait/wait';
+import { awaitServices } from './services.ts';
 
-export interface RebuildContext extends UserContext {
+export interface LoadContext extends WorkflowContext {
   /** Starts an exec, and shows its output. Returns its exit code, or null if it still runs. */
   runExec(id: string): Promise<number | null>;
 }
 
+export type RebuildContext = LoadContext & UserContext;
+
+type Loading = Pick<RebuildJson, 'Loads' | 'Volumes'>;
+
+/** The record in which the leader notes the loads. */
+export interface LoadRecord {
+  read(): Promise<Loading>;
+  step(step: 'load' | 'loaded', fields: object): Promise<unknown>;
+  /** Completes "or …", for a load whose result is not known. */
+  readonly skipAdvice?: (volume: string) => string;
+}
+
 type LoadJson = Item<RebuildJson['Loads']>;
 /** Stores the exec in place of the one that the load had. */
-type Note = (execId: string, formerId: string) => Promise<void>;
+type Note = (execId: string, formerId: string) => Promise<unknown>;
 
 /** The daemon also gives this code to a process on another node that has lost its client, and runs on. */
 const killedCode = 137;
@@ -24,7 +38,7 @@ const killedCode = 137;
 const startMsMax = 5_000;
 
 /** Waits for an exec of another command. Returns null if the daemon cannot tell how it has ended. */
-function exitCodeOf(context: RebuildContext, id: string): Promise<number | null> {
+function exitCodeOf(context: LoadContext, id: string): Promise<number | null> {
   const startMs = context.nowMs();
   return until(context, { limitMs: Infinity, pace: 'steady' }, async () => {
     const exec = await context
@@ -37,7 +51,7 @@ function exitCodeOf(context: RebuildContext, id: string): Promise<number | null>
   });
 }
 
-async function run(context: RebuildContext, { Task, Command }: LoadJson, note: Note) {
+async function run(context: LoadContext, { Task, Command }: LoadJson, note: Note) {
   const body = { Cmd: shellFor(Command), AttachStdout: true, AttachStderr: true };
   const url = path`/shoal/v1/services/${Task}/exec`;
   const { Id } = await context.client().post<ExecJson>(url, { body });
@@ -47,7 +61,9 @@ async function run(context: RebuildContext, { Task, Command }: LoadJson, note: N
 }
 
 /** Throws unless the load has succeeded. Only a command that is repeated after that runs it again. */
-export async function load(context: RebuildContext, wanted: LoadJson, note: Note): Promise<void> {
+async function load(context: LoadContext, wanted: LoadJson, record: LoadRecord): Promise<void> {
+  const note: Note = (ExecID, FormerExecID) =>
+    record.step('load', { Name: wanted.Key, ExecID, FormerExecID });
   const [volume, task, { ExecID }] = [visible(wanted.Volume), visible(wanted.Task), wanted];
   context.note(`${ExecID === '' ? 'Loading' : 'Waiting for the load of'} ${volume} in ${task}\n`);
   const { id, code } =
@@ -58,8 +74,31 @@ export async function load(context: RebuildContext, wanted: LoadJson, note: Note
   await note('', id);
   if (code !== null && code !== killedCode)
     throw new Error(`the load of volume ${volume} has failed with exit code ${code}`);
+  const advice = record.skipAdvice ? `, or ${record.skipAdvice(volume)}` : '';
   throw new Error(
     `the load of volume ${volume} was cut off, and its result is not known. Wait until "shoal service top ${task}" ` +
-      `does not list it. Then repeat the command to load it again, or add --skip-volume ${volume} if the data is there`,
+      `does not list it. Then repeat the command to load it again${advice}`,
   );
+}
+
+/** Loads each dump once its task runs, and the services of its stack whose volumes are empty. */
+export async function loadDumps(
+  context: LoadContext,
+  flags: WaitFlags,
+  { Loads, Volumes }: Loading,
+  record: LoadRecord,
+): Promise<void> {
+  for (const dump of Loads) {
+    const names = Volumes.filter(
+      ({ Name, Stack, Outcome }) =>
+        Name === dump.Volume ||
+        (Stack === dump.Stack && (Outcome === 'disposable' || Outcome === 'lost')),
+    ).flatMap(({ Services }) => Services);
+    await awaitServices(context, flags, (name) => names.includes(name));
+    // Another command may have come further during the wait.
+    const due = (await record.read()).Loads.find(({ Key }) => Key === dump.Key);
+    if (due === undefined) continue;
+    await load(context, due, record);
+    await record.step('loaded', { Name: due.Key });
+  }
 }

@@ -17,7 +17,7 @@ function nodeLine({ Hostname, Role, Labels, WasDown, Machine }: NodeJson): strin
   return `${Hostname} (${facts.join(', ')}): ${Machine ? `replaced by ${Machine}` : 'not replaced'}`;
 }
 
-function fateOf({ Outcome, Backup, Reason, GetsFiles }: VolumeJson, nowMs: number): string {
+export function fateOf({ Outcome, Backup, Reason, GetsFiles }: VolumeJson, nowMs: number): string {
   const size = Backup?.Size === undefined ? '' : `${humanSize(Backup.Size)}, `;
   const backup = Backup && `backup ${shortId(Backup.ID)}, ${size}${ageOf(Backup.Time, nowMs)} old`;
   const texts = {
@@ -39,7 +39,7 @@ export function volumeLine({ Nodes }: RebuildJson, volume: VolumeJson, nowMs: nu
   return visible(`${volume.Name} of ${hostname}: ${fateOf(volume, nowMs)}`);
 }
 
-function section(heading: string, lines: readonly string[]): string {
+export function section(heading: string, lines: readonly string[]): string {
   if (lines.length === 0) return '';
   return `${heading}:\n${lines.map((line) => `  ${visible(line)}\n`).join('')}`;
 }
@@ -59,6 +59,10 @@ export function imageName(reference: string): string {
   return reference.replace(/^docker\.io\/(library\/)?/, '').replace(/(?<=@sha256:.{12}).*/, '');
 }
 
+export function dumpLine({ Volume, Task, Command }: Item<RebuildJson['Loads']>): string {
+  return `${Volume}: ${Task} loads it with "${Command}"`;
+}
+
 export function planText(plan: RebuildJson): string {
   const nowMs = Date.parse(plan.StartedAt);
   const { State, Nodes, Images, Volumes, Loads } = plan;
@@ -73,20 +77,24 @@ export function planText(plan: RebuildJson): string {
       sorted(Volumes, (volume) => volumeLine(plan, volume, nowMs)),
     ),
     section('Newer backups', gapTexts(plan)),
-    section(
-      'Dumps',
-      Loads.map(({ Volume, Task, Command }) => `${Volume}: ${Task} loads it with "${Command}"`),
-    ),
+    section('Dumps', Loads.map(dumpLine)),
   ].join('');
+}
+
+/** The restored volume with the oldest backup. */
+export function oldestData(volumes: readonly VolumeJson[], nowMs: number) {
+  const [oldest] = volumes
+    .filter(({ Outcome }) => Outcome === 'restored')
+    .flatMap(({ Name, Backup }) => (Backup ? { Name, Time: Backup.Time } : []))
+    .sort((a, b) => Date.parse(a.Time) - Date.parse(b.Time));
+  return oldest && { name: oldest.Name, age: ageOf(oldest.Time, nowMs) };
 }
 
 /** How old the oldest restored data was at the start. */
 export function dataAgeText({ Volumes, State, StartedAt }: RebuildJson): string {
   const startMs = Date.parse(StartedAt);
   const state = `The state was ${ageOf(State.Time, startMs)} old`;
-  const [oldest] = Volumes.filter(({ Outcome }) => Outcome === 'restored')
-    .flatMap(({ Name, Backup }) => (Backup ? { Name, Time: Backup.Time } : []))
-    .sort((a, b) => Date.parse(a.Time) - Date.parse(b.Time));
+  const oldest = oldestData(Volumes, startMs);
   if (oldest === undefined) return `${state}, and no volume was restored.`;
-  return `${state}, and the oldest data ${ageOf(oldest.Time, startMs)} (volume ${visible(oldest.Name)}).`;
+  return `${state}, and the oldest data ${oldest.age} (volume ${visible(oldest.name)}).`;
 }

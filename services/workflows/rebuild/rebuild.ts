@@ -16,10 +16,10 @@ import { failureText } from '#services/workflows/volume-operations/text';
 import { type Begun, begin, endRehearsal, rebuildPath, rehearsalFailures } from './begin.ts';
 import type { RebuildFlags } from './flags.ts';
 import { joinMachines } from './join.ts';
-import { load, type RebuildContext } from './load.ts';
+import { loadDumps, type RebuildContext } from './load.ts';
 import { dataAgeText, imageName, volumeLine } from './plan-text.ts';
 import { noteSteps } from './restore.ts';
-import { awaitServices, awaitSteady } from './services.ts';
+import { awaitSteady } from './services.ts';
 
 class Run {
   readonly #context: RebuildContext;
@@ -47,17 +47,15 @@ class Run {
     await this.#step('start', { AllowEmpty: allowsEmpty });
   }
 
-  /** Loads each dump once its task runs, and the services of its stack whose volumes are empty. */
-  async loadDumps(): Promise<void> {
-    for (const dump of this.#rebuild.Loads) {
-      const names = this.#rebuild.Volumes.filter(
-        ({ Name, Stack, Outcome }) =>
-          Name === dump.Volume ||
-          (Stack === dump.Stack && (Outcome === 'disposable' || Outcome === 'lost')),
-      ).flatMap(({ Services }) => Services);
-      await awaitServices(this.#context, this.#flags, (name) => names.includes(name));
-      await this.#load(dump.Key);
-    }
+  loadDumps(): Promise<void> {
+    return loadDumps(this.#context, this.#flags, this.#rebuild, {
+      read: async () => {
+        this.#rebuild = await this.#context.client().get<RebuildJson>(rebuildPath);
+        return this.#rebuild;
+      },
+      step: (step, fields) => this.#step(step, fields),
+      skipAdvice: (volume) => `add --skip-volume ${volume} if the data is there`,
+    });
   }
 
   awaitServices(): Promise<void> {
@@ -72,17 +70,6 @@ class Run {
     const body = { Step, ...fields };
     const client = patient(this.#context, {}).client();
     this.#rebuild = await writeOnce(() => client.post<RebuildJson>(rebuildPath, { body }));
-  }
-
-  /** Reads the load again, because another command may have come further during the wait. */
-  async #load(Name: string): Promise<void> {
-    this.#rebuild = await this.#context.client().get<RebuildJson>(rebuildPath);
-    const due = this.#rebuild.Loads.find(({ Key }) => Key === Name);
-    if (due === undefined) return;
-    const note = (ExecID: string, FormerExecID: string): Promise<void> =>
-      this.#step('load', { Name, ExecID, FormerExecID });
-    await load(this.#context, due, note);
-    await this.#step('loaded', { Name });
   }
 
   /** A registry or a new build may still bring an image, so a failure stops only its services. */

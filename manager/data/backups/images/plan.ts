@@ -31,7 +31,7 @@ export function neededImages(view: ReadTx): NeededImage[] {
     !/@|\{\{/.test(text) && !tags.some(({ name }) => name === fullImageName(text));
   for (const tag of tags.filter(({ isBase }) => isBase))
     all.set(tag.digest, { reference: pinnedNameOf(tag), isBuilt: false, isBase: true });
-  for (const stored of view.service.all().filter(({ runsInDocker }) => !runsInDocker)) {
+  for (const stored of view.service.all().filter((one) => !one.runsInDocker && one.copyId === '')) {
     for (const reference of imagesOf(stored.spec?.task).filter(isUnknown))
       all.set(reference, { reference, isBuilt: false });
     for (const { service, reference } of imageUsesOf(stored, tags)) {

@@ -44,6 +44,7 @@ export function recoveryGroups(view: ReadTx, nodeId: string): RecoveryGroup[] {
   const groups: RecoveryGroup[] = [];
   for (const { name, service } of here) {
     if (recoveryPolicyOf(service.spec) === undefined || service.runsInDocker) continue;
+    if (service.copyId !== '') continue;
     if (groups.some(({ names }) => names.includes(name))) continue;
     const names = volumeGroup(view, nodeId, name, inventory);
     if (imageTasks(view, nodeId, names, inventory).length === 0) continue;

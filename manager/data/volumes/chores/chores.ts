@@ -1,8 +1,9 @@
 /**
  * The leader's loop for what is left after operations: it has outdated copies set aside and expired
- * ones removed, lifts forgotten fences, notes the copies of clones, and corrects the records. It does
- * not poll.
+ * ones removed, lifts forgotten fences, notes the copies of clones, has the volumes of removed stack
+ * copies deleted, and corrects the records. It does not poll.
  */
+
 import { backoffMs } from '#lib/backoff';
 import { isShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
@@ -11,6 +12,7 @@ import { printable } from '#lib/text/printable';
 import { changesPerTransactionMax, wakeOn } from '#manager/state/loop/leader-loop';
 import type { Change, ReadTx } from '#manager/state/store/types';
 import { deepEqual } from '#model/base/equal';
+import { stackCopies } from '#model/copies/record';
 import { volumeOperations } from '#model/volumes/operations';
 import { movedCopyKeptMs, trackedVolumes } from '#model/volumes/tracked';
 import type { Node } from '#proto/gen/swarm';
@@ -39,8 +41,10 @@ interface Attempts {
 
 function hasVolumeWork({ description }: Node): boolean {
   const { volumes = [], volumeSupport } = description ?? {};
-  const hasOperations = (volumeSupport?.operationIds.length ?? 0) > 0;
-  return hasOperations || volumes.some(({ trackedId }) => trackedId !== '');
+  const { operationIds = [], copyIds = [] } = volumeSupport ?? {};
+  return (
+    operationIds.length + copyIds.length > 0 || volumes.some(({ trackedId }) => trackedId !== '')
+  );
 }
 
 /** A clone may also have volumes of which there is no record. */
@@ -53,7 +57,9 @@ function mayShowTwin({ kind, object, previous }: Change & { table: 'node' }): bo
 
 function matters(change: Change, view: ReadTx): boolean {
   if (change.table === 'resource') {
-    return [trackedVolumes.kind, volumeOperations.kind].includes(change.object.kind);
+    return [trackedVolumes.kind, volumeOperations.kind, stackCopies.kind].includes(
+      change.object.kind,
+    );
   }
   if (change.table !== 'node') return false;
   return (
@@ -143,6 +149,8 @@ export class VolumeChores extends ReconcileLoop {
     if (chore.kind === 'release') {
       const { operationId, keepsCopies } = chore;
       await agent.releaseVolumes({ operationId, term, volumes: [], keepsCopies }, options);
+    } else if (chore.kind === 'remove-stack-copy') {
+      await agent.removeStackCopy(chore, { signal, deadlineMs: limits.longCallMsMax });
     } else if (chore.kind === 'note-twin') {
       // Without volumes this call changes nothing, and every node that has operations answers it.
       const work = { operationId: newId(random), term, volumes: [], keepsCopies: false };

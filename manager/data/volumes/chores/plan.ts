@@ -1,5 +1,7 @@
 /** Finds what nodes have yet to do after operations have ended, from the state alone. Pure. */
+
 import type { ReadTx } from '#manager/state/store/types';
+import { isLiveCopy } from '#model/copies/record';
 import { runsShoald } from '#model/levels/nodes';
 import { isOutdated, recordOfReported } from '#model/volumes/blocked';
 import { isOpen, openOperations, volumeNamesOf, volumeOperations } from '#model/volumes/operations';
@@ -37,10 +39,18 @@ export interface Release {
   readonly keepsCopies: boolean;
 }
 
-export type Chore = SetAside | RemoveCopy | Release | NoteTwin;
+/** The node has volumes of a copy of a stack that is gone. It may have been down meanwhile. */
+export interface RemoveStackCopy {
+  readonly kind: 'remove-stack-copy';
+  readonly nodeId: string;
+  readonly copyId: string;
+}
+
+export type Chore = SetAside | RemoveCopy | Release | NoteTwin | RemoveStackCopy;
 
 export function choreKey(chore: Chore): string {
   if (chore.kind === 'note-twin') return `${chore.kind}/${chore.nodeId}/${chore.twinId}`;
+  if (chore.kind === 'remove-stack-copy') return `${chore.kind}/${chore.nodeId}/${chore.copyId}`;
   const subject =
     chore.kind === 'release' ? chore.operationId : `${chore.volume.id}/${chore.volume.generation}`;
   return `${chore.kind}/${chore.nodeId}/${subject}`;
@@ -118,6 +128,9 @@ export function planChores(view: ReadTx): Chore[] {
       const keeps = keepsCopies(view, volumeOperations.get(view, operationId));
       chores.push({ kind: 'release', nodeId: node.id, operationId, keepsCopies: keeps });
     }
+    for (const copyId of node.description?.volumeSupport?.copyIds ?? [])
+      if (!isLiveCopy(view, copyId))
+        chores.push({ kind: 'remove-stack-copy', nodeId: node.id, copyId });
   }
   for (const record of trackedVolumes.all(view)) {
     for (const { nodeId, generation, asideName, expiresAt } of record.formerCopies) {

@@ -10,8 +10,10 @@ import type {
   BackupJson,
   BackupStatusJson,
   BackupsJson,
+  DrillJson,
   VolumeBackupJson,
 } from '#services/shared/api-types/backups';
+import { secondsText } from '#services/shared/service-spec/copy-text';
 import type { ChoiceFlags } from '#services/workflows/volume-operations/restore';
 import { backupId, backupTime } from '#services/workflows/volume-operations/text';
 import type { ShoalCommand } from '../../command.ts';
@@ -106,6 +108,18 @@ function statusColumns(nowMs: number): readonly Column<VolumeBackupJson>[] {
   ];
 }
 
+function drillColumns(nowMs: number): readonly Column<DrillJson>[] {
+  return [
+    { head: 'DRILL', name: 'Service', cell: ({ Service }) => Service },
+    { name: 'Schedule', cell: ({ Schedule }) => Schedule },
+    { name: 'LastPassed', cell: ({ PassedAt }) => ago(nowMs, PassedAt) || 'never' },
+    { name: 'RestoreTook', cell: ({ RestoreSeconds }) => secondsText(RestoreSeconds) },
+    { name: 'DataAge', cell: ({ DataAgeSeconds }) => secondsText(DataAgeSeconds) },
+    { head: 'NEXT', name: 'NextAt', cell: ({ NextAt = 'under way' }) => NextAt },
+    { name: 'Warning', cell: ({ Warning = '' }) => Warning },
+  ];
+}
+
 type OmissionJson = NonNullable<BackupStatusJson['Omissions']>[number];
 
 function omissionText({ Kind, Name, Place }: OmissionJson): string {
@@ -128,6 +142,7 @@ async function status(context: Context, flags: ListOptions): Promise<void> {
     Targets,
     Omissions = [],
     Conditions = [],
+    Drills = [],
   } = await context.client().get<BackupStatusJson>('/shoal/v1/backups/status', { all: true });
   const sorted = Volumes.filter(({ ID, State }) => ID || State !== 'unneeded').sort(
     (a, b) => compareNatural(a.Name, b.Name) || compareNatural(a.Hostname, b.Hostname),
@@ -138,6 +153,10 @@ async function status(context: Context, flags: ListOptions): Promise<void> {
   }
   // Scripts that read the warnings from the output rely on exit code 0.
   const isForScript = flags.quiet === true || flags.format !== undefined;
+  if (Drills.length > 0 && !isForScript) {
+    context.print('\n');
+    printList(context, Drills, drillColumns(context.nowMs()), ({ Service }) => Service, {});
+  }
   if (Omissions.length > 0 && !isForScript) {
     const lines = Omissions.map((one) => `  ${omissionText(one)}\n`);
     context.note(`A restore would not bring back:\n${lines.join('')}`);
@@ -146,7 +165,9 @@ async function status(context: Context, flags: ListOptions): Promise<void> {
     const lines = Conditions.map((text) => `  ${visible(text)}\n`);
     context.note(`A restore would need:\n${lines.join('')}`);
   }
-  const hasWarning = [...Volumes, ...Targets].some(({ Warning }) => Warning !== undefined);
+  const hasWarning = [...Volumes, ...Targets, ...Drills].some(
+    ({ Warning }) => Warning !== undefined,
+  );
   if (hasWarning && !isForScript) throw new Exit(1);
 }
 
@@ -172,7 +193,7 @@ export function addLists(backup: ShoalCommand, context: Context): void {
     .command('status')
     .summary('Show the last and next backup of each volume, and what has failed')
     .description(
-      'Show the last and next backup of each volume, and what has failed. Without --quiet and ' +
+      'Show the last and next backup of each volume, the results of drills, and what has failed. Without --quiet and ' +
         '--format, the exit code is 1 if there is a warning.',
     )
     .option('-q, --quiet', 'Print only the names of the volumes')

@@ -7,6 +7,7 @@ import { unlessInvalid } from '#lib/errors';
 import { warningText } from '#lib/text/warning';
 import { pemText, readBundle } from '#lib/tls/bundle';
 import { missingIssuerText } from '#model/edge/secret-certificate';
+import { timesIn } from '#model/schedule/times';
 import { versionNumber } from '#model/secrets/data-version';
 import { readStored } from '#model/settings/read';
 import { settings } from '#model/settings/table';
@@ -85,7 +86,7 @@ function warnOfStack({ note }: Context, kind: ReferenceKind, spec: DataJson['Spe
 
 /** Whether an update starts the service again. A job with a schedule waits for its time. */
 function runsOnUpdate(service: ServiceJson): boolean {
-  return isJob(service) && service.Spec.Labels?.[settings.schedule.name] === undefined;
+  return isJob(service) && timesIn(service.Spec.Labels) === undefined;
 }
 
 /** The job that moves the floating address is not among them: its next run needs the new token. */

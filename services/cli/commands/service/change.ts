@@ -25,7 +25,12 @@ import { needsNoImageYet, pinImage } from '#services/workflows/deploy/service/pi
 import { requirePolicy } from '#services/workflows/deploy/service/policy';
 import { withReferenceIds } from '#services/workflows/deploy/service/reference-ids';
 import { renewLogin } from '#services/workflows/deploy/service/renew-login';
-import { createService, sendService, showWarnings } from '#services/workflows/deploy/service/send';
+import {
+  createService,
+  forceRun,
+  sendService,
+  showWarnings,
+} from '#services/workflows/deploy/service/send';
 import { checkJob, isJob, rolloutOf } from '#services/workflows/deploy/wait/convergence';
 import { targetOf } from '#services/workflows/deploy/wait/target';
 import { type Target, type WaitFlags, waitFor } from '#services/workflows/deploy/wait/wait';
@@ -179,11 +184,7 @@ async function runNow(context: Context, name: string, flags: WaitFlags): Promise
     const restart = `"shoal service update --force ${name}" stops it and starts again`;
     throw new Error(`${name} is still running: wait until it has ended, or ${restart}`);
   }
-  const { TaskTemplate } = service.Spec;
-  const ForceUpdate = (TaskTemplate.ForceUpdate ?? 0) + 1;
-  const body = { ...service.Spec, TaskTemplate: { ...TaskTemplate, ForceUpdate } };
-  const query = { registryAuthFrom: 'spec' };
-  await sendService(context, service, body, query);
+  await forceRun(context, service);
   context.print(`${name}\n`);
   await waitFor(context, [{ id: service.ID, name, startsRun: true }], flags);
 }

@@ -6,6 +6,8 @@ import { nsPerMs } from '#lib/time-units';
 import type { TaskJson } from '#services/shared/api-types/cluster';
 import { path } from '#services/shared/client/api';
 import { NotYet, until } from '#services/shared/client/wait';
+import { removeCopy } from '#services/workflows/copy/copy';
+import { readCopies } from '#services/workflows/deploy/stack/copies';
 import {
   checkStackName,
   findStack,
@@ -61,7 +63,11 @@ async function removeStacks(
   stacks.forEach(checkStackName);
   const failed: string[] = [];
   for (const stack of stacks) {
-    if (!(await removeStack(context, stack))) failed.push(stack);
+    const [copy] = await readCopies(context.client(), stack);
+    if (copy !== undefined) {
+      context.print(`Removing the copy ${stack} with its volumes\n`);
+      await removeCopy(context, copy, detach === false);
+    } else if (!(await removeStack(context, stack))) failed.push(stack);
     else if (detach === false) {
       await withInterrupt(context, (interrupted) =>
         until(context, { limitMs: stopMsMax, pace: 'quick', interrupted }, () =>
@@ -78,7 +84,9 @@ export function addRemoveCommand(stack: ShoalCommand, context: Context): void {
   stack
     .command('rm')
     .aliases(['remove', 'down'])
-    .description('Remove stacks with their services, networks, secrets and configs')
+    .description(
+      'Remove stacks with their services, networks, secrets and configs; a copy also with its volumes',
+    )
     .argument('<stack...>')
     .option('-d, --detach', 'Do not wait until the tasks have ended', true)
     .examples('shoal stack rm shop', 'shoal stack rm --detach=false shop')

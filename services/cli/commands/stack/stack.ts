@@ -17,6 +17,7 @@ export async function stackCommand(context: Context, args: readonly string[]): P
       ['ls', 'list', 'ps', 'services'],
       async () => (await import('./show.ts')).addShowCommands,
     ),
+    adding(['copy'], async () => (await import('./copy.ts')).addCopyCommand),
     adding(['logs'], async () => (await import('./logs.ts')).addLogsCommand),
     adding(['history'], async () => (await import('./history.ts')).addHistoryCommand),
     adding(['output'], async () => (await import('./output.ts')).addOutputCommand),

@@ -5,6 +5,7 @@ import type { StoredFile } from '#lib/restic/files';
 import { damageNames } from '#model/backups/damage';
 import { rfc3339 } from '#model/base/time';
 import { nodeStateText } from '#model/events/state-texts';
+import type { DrillStatus } from '#proto/gen/swarm';
 import {
   type Backup,
   type BackupOmission,
@@ -150,8 +151,26 @@ function omissionJson({ kind, name, place }: BackupOmission) {
   return { Kind: omissionKinds[kind] ?? 'volume', Name: name, ...ifSet('Place', place) };
 }
 
+function drillJson(drill: DrillStatus) {
+  const { nextAt, passedAt } = drill;
+  return {
+    Service: drill.serviceName,
+    Stack: drill.stack,
+    Schedule: drill.schedule,
+    // Absent while a drill is under way.
+    ...ifSet('NextAt', nextAt && rfc3339(nextAt)),
+    ...(passedAt && {
+      PassedAt: rfc3339(passedAt),
+      // Until all services of its copy ran.
+      RestoreSeconds: drill.restoreMs / 1_000,
+      DataAgeSeconds: drill.dataAgeMs / 1_000,
+    }),
+    ...ifSet('Warning', drill.warning),
+  };
+}
+
 export function backupStatusJson(status: BackupStatus, nodes: readonly Node[]) {
-  const { targets, volumes, omissions, conditions } = status;
+  const { targets, volumes, omissions, conditions, drills } = status;
   const byId = new Map(nodes.map((node) => [node.id, node]));
   return {
     Targets: targets.map(targetJson),
@@ -160,6 +179,7 @@ export function backupStatusJson(status: BackupStatus, nodes: readonly Node[]) {
     ...(omissions.length > 0 && { Omissions: omissions.map(omissionJson) }),
     // Each text completes "A restore would need".
     ...(conditions.length > 0 && { Conditions: conditions }),
+    ...(drills.length > 0 && { Drills: drills.map(drillJson) }),
     Nodes: nodes.map(nodeSupportJson),
   };
 }

@@ -49,7 +49,8 @@ export function statusJson(status: GetStatusResponse): StatusJson {
     ReachableManagers: reachableManagers,
   };
   return {
-    Healthy: problems.length === 0,
+    // What fails in a copy of a stack wakes nobody.
+    Healthy: problems.every(({ isOfCopy }) => isOfCopy),
     Problems: problems.map(problemJson),
     Advice: advice.map(problemJson),
     Stacks: stacks.map(({ name, services, runningTasks, desiredTasks, finishedTasks }) => ({

@@ -42,7 +42,7 @@ function formerNodeJson(node: FormerNode) {
   };
 }
 
-function volumeJson(volume: RebuildVolume) {
+export function volumeJson(volume: RebuildVolume) {
   return {
     Name: volume.name,
     NodeID: volume.nodeId,
@@ -58,7 +58,7 @@ function volumeJson(volume: RebuildVolume) {
   };
 }
 
-function loadJson(volume: RebuildVolume) {
+export function loadJson(volume: RebuildVolume) {
   return {
     Key: loadKeyOf(volume),
     Volume: volume.name,

@@ -6,7 +6,7 @@ import { updateStateText } from '#model/events/state-texts';
 import { hasPrimaryCheck } from '#model/probes/primary';
 import type { ReasonCode } from '#model/reasons/sentences';
 import { updateReasonOf } from '#model/reasons/task';
-import { isScheduled, nextDueMs } from '#model/schedule/status';
+import { isScheduled, nextDueMs, runsInCopies } from '#model/schedule/status';
 import {
   type AcceptedDiscard,
   type Endpoint,
@@ -84,6 +84,8 @@ function scheduleJson(service: Service, schedule: JobSchedule | undefined) {
       FailedTasks: schedule?.failedTasks,
     }),
     ...(skippedAt && { SkippedAt: rfc3339(skippedAt), SkipReason: schedule?.skipReason }),
+    // Each run is a drill, whose task runs in a copy. `Error` says why the last has failed.
+    ...(runsInCopies(service) && { Drill: { Error: schedule?.drill?.error ?? '' } }),
   };
 }
 

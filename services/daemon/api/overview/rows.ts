@@ -15,10 +15,10 @@ import { isUnready } from '#model/probes/ready';
 import { messagesOf } from '#model/reasons/lacks';
 import { desiredReplicas } from '#model/scaling/replicas';
 import { nextDueMs } from '#model/schedule/status';
+import { timesIn } from '#model/schedule/times';
 import { serviceModeOf } from '#model/service/defaults';
 import { hasFinishedWork } from '#model/service/finished-work';
 import { isJob, isOfIteration } from '#model/service/iteration';
-import { settings } from '#model/settings/table';
 import { matchesSpec } from '#model/updates/revision';
 import { namedVolumeMounts } from '#model/volumes/mounts';
 import { namesOn } from '#model/volumes/names';
@@ -126,7 +126,7 @@ function serviceRow(service: Service): ServiceRow {
         ? desiredReplicas(service)
         : (spec?.replicatedJob?.totalCompletions ?? null),
     Autoscale: autoscaleJson(service) ?? null,
-    Schedule: spec?.annotations?.labels[settings.schedule.name] ?? '',
+    Schedule: timesIn(spec?.annotations?.labels) ?? '',
     ...ifSet('NextRun', nextDueMs(service)),
     ...(volumes.length === 0 ? {} : { Volumes: volumes }),
     Ports: (endpoint?.ports ?? []).map(portText),

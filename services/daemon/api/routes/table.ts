@@ -53,6 +53,7 @@ import { takeoverStepRoutes } from './node/takeover-steps.ts';
 import { volumeArchiveRoutes } from './node/volume-archive.ts';
 import { volumeRoutes } from './node/volumes.ts';
 import { pluginRoutes } from './plugins/plugins.ts';
+import { copyRoutes } from './stack/copies.ts';
 import { gitRoutes } from './stack/git.ts';
 import { recordRoutes } from './stack/records.ts';
 import { stackRoutes } from './stack/routes.ts';
@@ -74,6 +75,7 @@ export const routeTable: Routes = withAudit([
   ...serviceRoutes,
   ...deploymentRoutes,
   ...stackRoutes,
+  ...copyRoutes,
   ...gitRoutes,
   ...recordRoutes,
   ...edgeRoutes,

@@ -15,7 +15,7 @@ import {
 } from '#proto/gen/swarm';
 import { enumLabel, type Family, family, perItem, type Sample } from '../family.ts';
 
-export interface StorageState extends Omit<BackupStatus, 'omissions' | 'conditions'> {
+export interface StorageState extends Omit<BackupStatus, 'omissions' | 'conditions' | 'drills'> {
   readonly operations: readonly VolumeOperation[];
   readonly nodes: readonly Node[];
 }

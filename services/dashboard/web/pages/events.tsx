@@ -19,6 +19,7 @@ const types = [
   'node',
   'role',
   'stack',
+  'copy',
   'service',
   'network',
   'secret',

@@ -8,6 +8,7 @@ import { compareNames, counted, matches } from '../../model/text.ts';
 import type { Rows } from '../../overview.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
+import { CopyOf, useCopies } from '../parts/copies.tsx';
 import { Empty, Filter, PageHead } from '../parts/layout.tsx';
 import { Badge } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
@@ -35,6 +36,11 @@ export function StacksPage(): VNode {
   const [query, setQuery] = useState('');
   const { value: repositories } = useFollowed();
   const names = stackNames(cluster, repositories?.keys());
+  const copies = useCopies();
+  const sourceOf = ({ ID }: { readonly ID: string }): VNode | undefined => {
+    const copy = copies.get(ID);
+    return copy && <CopyOf copy={copy} />;
+  };
   const commitOf = ({ ID }: { readonly ID: string }): VNode | undefined => {
     const followed = repositories?.get(ID);
     return followed && <LastCommit followed={followed} />;
@@ -55,6 +61,7 @@ export function StacksPage(): VNode {
           ),
           State: ({ ID }) => <Badge {...stackHealth(cluster, ID)} />,
           ...(repositories?.size ? { Follows: commitOf } : {}),
+          ...(copies.size > 0 ? { 'Copy of': sourceOf } : {}),
           Services: ({ ID }) => <ServiceLinks services={membersOf(cluster, 'service', ID)} />,
         }}
       />

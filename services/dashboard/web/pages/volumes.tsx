@@ -1,4 +1,5 @@
 /** The volumes of all nodes with their backups, the backup targets, and the recent operations. */
+
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { BackupStatusJson, BackupTargetJson } from '#services/shared/api-types/backups';
@@ -26,6 +27,7 @@ import {
   backupsMs,
   LastBackup,
 } from '../parts/backups.tsx';
+import { DrillTable } from '../parts/copies.tsx';
 import { Empty, Filter, Notice, PageHead, Pending } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
 import { Age, Due, State } from '../parts/status.tsx';
@@ -227,6 +229,9 @@ export function Volumes({ stack }: { readonly stack?: string }): VNode {
       ) : (
         <>
           <VolumeTable volumes={rows} usersOf={usersOf} query={query} onOpen={setOpened} />
+          <DrillTable
+            drills={(status.value.Drills ?? []).filter((one) => one.Stack === (stack ?? one.Stack))}
+          />
           {stack === undefined && <TargetTable targets={status.value.Targets} />}
           {stack === undefined && <Operations all={operations} query={query} />}
         </>

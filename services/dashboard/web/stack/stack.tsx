@@ -15,6 +15,7 @@ import { ServiceTable } from '../pages/services.tsx';
 import { membersOf } from '../pages/stacks.tsx';
 import { Volumes } from '../pages/volumes.tsx';
 import { backupFact, useBackups } from '../parts/backups.tsx';
+import { CopyOf, useCopies } from '../parts/copies.tsx';
 import { Facts, NotFound, PageHead, Pending, Tabs } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
 import { Badge } from '../parts/status.tsx';
@@ -54,6 +55,7 @@ export function StackPage({ name, tab, deploymentId }: Props): VNode {
   const { value, error } = useHistory(name, services);
   const repositories = useFollowed();
   const backups = backupFact(cluster.problems, volumesOfServices(useBackups(), services));
+  const copy = useCopies().get(name);
   const followed = repositories.value?.get(name);
   const stack: Stack = { name, followed, history: value?.Deployments ?? [] };
   if (services.length + stack.history.length === 0 && followed === undefined) {
@@ -77,7 +79,8 @@ export function StackPage({ name, tab, deploymentId }: Props): VNode {
       </PageHead>
       <ProblemCards problems={problems} />
       {followed && <Repository stack={stack} followed={followed} />}
-      {backups && <Facts of={{ Backups: backups }} />}
+      {copy && <Facts of={{ 'Copy of': <CopyOf copy={copy} /> }} />}
+      {!copy && backups && <Facts of={{ Backups: backups }} />}
       <Tabs label="Stack" page={href('stacks', name)} tabs={tabs} shown={shown} />
       {shown === 'services' && (
         <>

@@ -1,6 +1,6 @@
 /** Decides what `stack rollback` does with each service. It only reads. */
 
-import { settings } from '#model/settings/table';
+import { timesIn } from '#model/schedule/times';
 import type { ServiceJson } from '#services/shared/api-types/cluster';
 import type { KeptRevisionJson } from '#services/shared/api-types/deployments';
 import type { RevisionJson } from '#services/shared/api-types/history';
@@ -159,7 +159,7 @@ function runsOnceAmong(all: readonly PlannedService[]): (planned: PlannedService
   const awaited = all.flatMap(({ service, spec }) => [service.Spec, spec].flatMap(awaitedBy));
   return ({ service, spec }) => {
     if (!isJob(service)) return awaited.includes(spec.Name.toLowerCase());
-    const isScheduled = Boolean(service.Spec.Labels?.[settings.schedule.name]);
+    const isScheduled = Boolean(timesIn(service.Spec.Labels));
     return !isScheduled || restartsOf(spec) > restartsOf(service.Spec);
   };
 }
@@ -286,7 +286,7 @@ export async function planRollback(
       notes.push(`job ${spec.Name} stays as it is: --run-jobs returns it, which runs it again`);
   }
   for (const { spec: Spec, service } of returning) {
-    const runs = service === undefined && isJob({ Spec }) && !Spec.Labels?.[settings.schedule.name];
+    const runs = service === undefined && isJob({ Spec }) && !timesIn(Spec.Labels);
     if (runs) notes.push(`job ${Spec.Name} was removed, so it returns and runs again`);
   }
   const plan = {

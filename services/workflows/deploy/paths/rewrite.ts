@@ -1,11 +1,11 @@
 /** Rewrites a project so that it has volumes and secrets in place of its relative paths. Pure. */
+
 import { posix } from 'node:path';
 import { own } from '#lib/objects';
-import { sha256Hex } from '#lib/sha256';
-import { dataNameLengthMax } from '#model/base/limits';
 import type { Owner } from '#model/files/archive';
 import { carriedPathLabel, pieceBytesMax, pieceName } from '#model/files/carried';
 import { projectOwnerLabel } from '#model/files/owner';
+import { dataName } from '#model/secrets/data-version';
 import { settings } from '#model/settings/table';
 import {
   type CarriedVolume,
@@ -19,8 +19,6 @@ import { bindMountsOf } from '#services/shared/compose/specs/bind-mounts';
 import { fullName } from '#services/shared/compose/specs/scope';
 import { liesIn, pathFrom, pathText } from './names.ts';
 import type { Home, Layout } from './types.ts';
-
-const hashChars = 12;
 
 export interface PackedArchive {
   /** The path as a stack file writes it. */
@@ -80,20 +78,13 @@ function pieceKeysOf(key: string, archive: PackedArchive | undefined): string[] 
   return Array.from({ length }, (_, index) => pieceName(key, index + 1));
 }
 
-/** Shortens a name that a secret cannot have. */
-function secretName(stack: string, key: string): string {
-  const name = fullName(stack, 'secrets', key);
-  if (name.length <= dataNameLengthMax) return name;
-  return `${name.slice(0, dataNameLengthMax - hashChars - 1)}-${sha256Hex(name).slice(0, hashChars)}`;
-}
-
 function secretsOf(stack: string, key: string, archive: PackedArchive): [string, StackData][] {
   const { path, bytes } = archive;
   return pieceKeysOf(key, archive).map((pieceKey, index) => {
     const piece = bytes.subarray(index * pieceBytesMax, (index + 1) * pieceBytesMax);
     const data = (): string => piece.toString('base64');
     const labels = { [carriedPathLabel]: path };
-    return [pieceKey, { name: secretName(stack, pieceKey), labels, data }];
+    return [pieceKey, { name: dataName(fullName(stack, 'secrets', pieceKey)), labels, data }];
   });
 }
 

@@ -115,6 +115,7 @@ export type Finding = AnyFinding<
   | 'backup-lost'
   | 'leftover'
   | 'stack-replaced'
+  | 'copy-opened'
   | 'route-lost'
   | 'route-gap'
   | 'request-gap'

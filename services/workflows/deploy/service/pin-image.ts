@@ -6,7 +6,7 @@
 import { ShoalError } from '#lib/errors';
 import { stackLabel } from '#model/access/roles';
 import { isRefusedAs, refusedAs } from '#model/reasons/refusals';
-import { settings } from '#model/settings/table';
+import { timesIn } from '#model/schedule/times';
 import type { DistributionJson } from '#services/shared/api-types/node';
 import type { ServiceSpecJson } from '#services/shared/api-types/specs';
 import { ApiError, hasStatus } from '#services/shared/client/api';
@@ -43,7 +43,7 @@ const idPattern = /^(?:sha256:)?[0-9a-f]{4,64}$/;
 
 /** Whether the command can succeed for a new service whose image does not exist yet. */
 export function needsNoImageYet(spec: ServiceSpecJson, isDetached = false): boolean {
-  const isScheduled = spec.Labels?.[settings.schedule.name] !== undefined;
+  const isScheduled = timesIn(spec.Labels) !== undefined;
   return isDetached || isScheduled || spec.Mode?.Replicated?.Replicas === 0;
 }
 

@@ -88,3 +88,11 @@ export async function sendService(
   refuseIgnoredReplicas(service, body);
   showWarnings(context, await updateService(context.client(), service, body, query, headers));
 }
+
+/** Begins a run of the job, also if it has a schedule. */
+export async function forceRun(context: DeployContext, job: ServiceJson): Promise<void> {
+  const { TaskTemplate } = job.Spec;
+  const ForceUpdate = (TaskTemplate.ForceUpdate ?? 0) + 1;
+  const body = { ...job.Spec, TaskTemplate: { ...TaskTemplate, ForceUpdate } };
+  await sendService(context, job, body, { registryAuthFrom: 'spec' });
+}

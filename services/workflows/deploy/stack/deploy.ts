@@ -9,8 +9,10 @@ import { visible } from '#lib/text/visible';
 import { warningText } from '#lib/text/warning';
 import { isRefusedAs } from '#model/reasons/refusals';
 import { checkVersionName } from '#model/updates/deployment';
+import type { CopyJson } from '#services/shared/api-types/copies';
 import { withoutBuildSecrets } from '#services/shared/compose/build/plan';
 import type { Project } from '#services/shared/compose/load';
+import { bindMountsOf } from '#services/shared/compose/specs/bind-mounts';
 import { asksForHostAccess, policyWarning } from '#services/shared/compose/specs/host-access';
 import { type StackSpecs, stackSpecs } from '#services/shared/compose/specs/stack-specs';
 import { versionText } from '#services/shared/service-spec/version-text';
@@ -33,7 +35,9 @@ import {
 import { readPolicy } from '../service/policy.ts';
 import { patient } from '../wait/elections.ts';
 import { isConnectionLoss, repeatable } from '../wait/lost-daemon.ts';
+import { readCopies } from './copies.ts';
 import { refuseAmbiguousNames } from './data.ts';
+import { sourceInCopy, specsInCopy } from './in-copy.ts';
 import { awaitRemovals } from './networks.ts';
 import { type ImageWork, planImages } from './own-images.ts';
 import { type Draft, type Prepared, prepare } from './prepare.ts';
@@ -51,24 +55,41 @@ async function draftOf(
   stack: string,
   source: StackSource,
   flags: DeployFlags,
+  copy: CopyJson | undefined,
 ): Promise<Draft> {
   const { loaded } = source;
   const allowed = asksForHostAccess(loaded.project) ? await readPolicy(context.client()) : [];
   const warning = policyWarning(loaded.project, allowed ?? []);
   if (warning !== undefined) context.note(`${warning}\n`);
-  const choice = flags.isFromGit || (flags.carryPaths ?? loaded.options.carry_paths);
-  const specsOf = (project: Project): StackSpecs =>
-    stackSpecs(
-      stack,
-      { ...loaded, project: withoutBuildSecrets(project, flags.build === true) },
-      allowed,
-    );
+  // A copy mounts no folders of its nodes.
+  const mustCarry =
+    flags.isFromGit || (copy !== undefined && bindMountsOf(loaded).some((one) => one.isRelative));
+  const choice = mustCarry || (flags.carryPaths ?? loaded.options.carry_paths);
+  const specsOf = (project: Project): StackSpecs => {
+    const files = { ...loaded, project: withoutBuildSecrets(project, flags.build === true) };
+    const specs = stackSpecs(stack, files, allowed);
+    if (copy === undefined) return specs;
+    const closed = specsInCopy(specs, copy);
+    const lines = closed.notes.map((note) => `  ${visible(note)}\n`).join('');
+    context.note(`${stack} is a closed copy of ${copy.Source}${lines ? ':' : '.'}\n${lines}`);
+    return closed.specs;
+  };
   const { specs, paths } = await planPaths(context, { ...source, stack, choice }, specsOf);
   refuseHarm(context, paths.findings);
   const refuse = refuserOf(stack, loaded);
   refuseAmbiguousNames(refuse, 'secret', specs.secrets);
   refuseAmbiguousNames(refuse, 'config', specs.configs);
-  return { stack, source, specs, refuse, flags, paths, images: new Map(), ownImages: new Map() };
+  return {
+    stack,
+    source,
+    specs,
+    refuse,
+    flags,
+    paths,
+    copy,
+    images: new Map(),
+    ownImages: new Map(),
+  };
 }
 
 async function showPlan(context: DeployContext, draft: Draft, gate: Gate): Promise<void> {
@@ -220,21 +241,33 @@ export interface DeployResult {
   readonly variables: readonly string[];
 }
 
+/** A migration must find the data that production has. */
+async function readyCopy(context: DeployContext, stack: string): Promise<CopyJson | undefined> {
+  const [copy] = await readCopies(context.client(), stack);
+  if (copy?.Phase === 'removing') throw new Error(`the copy ${stack} is being removed`);
+  if (copy === undefined || (['starting', 'ready'].includes(copy.Phase) && copy.Loads.length === 0))
+    return copy;
+  const advice = `wait for "shoal stack copy ${copy.Source} ${stack}", or repeat it`;
+  throw new Error(`the copy ${stack} does not have its data yet: ${advice}`);
+}
+
 export async function deployStack(
   caller: DeployContext,
   stack: string,
-  source: StackSource,
+  files: StackSource,
   given: DeployFlags,
 ): Promise<DeployResult> {
   checkVersionName(given);
-  caller.journal?.hide(source.secretTexts);
+  caller.journal?.hide(files.secretTexts);
   const plain = patient(caller, given);
+  const copy = await readyCopy(plain, stack);
+  const source = copy ? sourceInCopy(files, copy, given.build === true) : files;
   const { rollbackOnFailure = source.loaded.options.rollback_on_failure ?? false } = given;
   const flags = { ...given, rollbackOnFailure };
   if (rollbackOnFailure && flags.detach === true) {
     plain.note(warningText('--detach does not wait, so tasks that fail cause no rollback'));
   }
-  const draft = await draftOf(plain, stack, source, flags);
+  const draft = await draftOf(plain, stack, source, flags, copy);
   const work = await planImages(plain, stack, source, flags);
   await awaitRemovals(plain, draft.specs);
   const pulls = pullingServices(stack, source).length > 0;

@@ -1,6 +1,7 @@
 /** Tries a deployment in a dry run of the daemon, and makes its plan. It changes nothing. */
 
 import type { DataJson } from '#services/shared/api-types/cluster';
+import type { CopyJson } from '#services/shared/api-types/copies';
 import type { Api } from '#services/shared/client/api';
 import { withRouteSecrets } from '#services/shared/compose/specs/route-secrets';
 import type { DeployContext, Step } from '../context.ts';
@@ -29,6 +30,7 @@ import { Handover } from '../routes/handover.ts';
 import { silenced } from './announce.ts';
 import { DryRunClient, ReadingClient } from './dry-run.ts';
 import { readHealth } from './health.ts';
+import { routeFindings } from './in-copy.ts';
 import { stackFilter } from './objects.ts';
 import { pruneObjects } from './prune.ts';
 import { type Applied, applyStack, type Deployment } from './steps.ts';
@@ -37,6 +39,8 @@ import { notePaused } from './wait.ts';
 /** What the files and the flags say, whatever runs. */
 export interface Draft extends Omit<Deployment, 'past' | 'health' | 'handover' | 'isChecked'> {
   readonly paths: PathPlan;
+  /** Set if the stack is a copy of another. */
+  readonly copy: CopyJson | undefined;
 }
 
 export interface Prepared extends Deployment, Pick<Draft, 'paths'> {
@@ -173,6 +177,7 @@ export async function prepare(context: DeployContext, given: Draft): Promise<Pre
   const withoutData = [...paths.withoutData, ...(observed.withoutData ?? [])];
   const findings = [
     ...paths.findings,
+    ...(given.copy ? routeFindings(given.copy, before, services) : []),
     ...plan({ ...observed, withoutData, ...desired, takers: handover.takers }),
   ];
   refuseHarm(context, findings);

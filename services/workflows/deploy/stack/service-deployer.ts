@@ -2,7 +2,7 @@
 
 import { builtLabel } from '#model/images/built';
 import { containerNameLabel, linksLabel } from '#model/network/compose-names';
-import { settings } from '#model/settings/table';
+import { timesIn } from '#model/schedule/times';
 import type { VersionName } from '#model/updates/deployment';
 import { normalImageName } from '#model/updates/lists';
 import type { ServiceJson } from '#services/shared/api-types/cluster';
@@ -91,7 +91,7 @@ function withBuiltLabel(
 function withoutJobNames(spec: ServiceSpecJson): ServiceSpecJson {
   const { [containerNameLabel]: _name, [linksLabel]: _links, ...Labels } = spec.Labels ?? {};
   const isJob = (spec.Mode?.ReplicatedJob ?? spec.Mode?.GlobalJob) !== undefined;
-  return isJob && Labels[settings.schedule.name] === undefined ? { ...spec, Labels } : spec;
+  return isJob && timesIn(Labels) === undefined ? { ...spec, Labels } : spec;
 }
 
 /** The names of the services that fail before the deployment. */

@@ -52,6 +52,13 @@ function monitorMsOf({ Spec }: ServiceJson): number {
   return (Spec.UpdateConfig?.Monitor ?? 0) / nsPerMs || monitorDefaultMs;
 }
 
+function drillVerdict(finishedAt: string | undefined, reason: string): Verdict {
+  if (finishedAt === undefined)
+    return { kind: 'waiting', line: 'the drill is under way', moves: true };
+  if (reason === '') return { kind: 'done', line: 'The drill has passed' };
+  return { kind: 'failed', line: '', problem: { what: 'the drill has failed', reason } };
+}
+
 export class Watch {
   readonly #goal: Goal;
   /** Whether to go on although the restarts of a replica look hopeless. */
@@ -84,6 +91,7 @@ export class Watch {
     if (schedule !== undefined && this.#goal.startsRun !== true) {
       return { kind: 'done', line: `Job ${service.ID} ${nextRunText(schedule)}` };
     }
+    if (schedule?.Drill) return drillVerdict(schedule.FinishedAt, schedule.Drill.Error);
     const ofRelease = this.#judgeRelease(seen, nowMs);
     if (ofRelease !== undefined) return ofRelease;
     const standing = this.#standingOf(seen);

@@ -17,7 +17,7 @@ import { type Outcome, shoal } from '#services/cli/testing/shoal';
 import { Site } from '#services/daemon/api/access/testing/site';
 import type { Loose } from '#services/daemon/api/testing/harness';
 import { makeImage, workerId } from '#services/daemon/api/testing/objects';
-import { unattendedContext } from '../context.ts';
+import { unattendedContext } from '#services/workflows/context/unattended';
 import { deployCommit } from '../deploy.ts';
 
 export const digestOf = (text: string): string => `sha256:${sha256Hex(text)}`;

@@ -53,16 +53,18 @@ function ownVolumes(user: UserSpec, all: readonly VolumeBackupStatus[]): VolumeB
 function ownBackups(scope: Scope, status: BackupStatus): BackupStatus {
   const { targets, volumes, omissions } = status;
   const own = ownVolumes(scope.user, volumes);
-  if (scope.isWholeSwarm) return { ...status, targets: targets.map(withoutAccess), volumes: own };
+  const drills = status.drills.filter(({ stack }) => coversStack(scope.user, stack));
+  if (scope.isWholeSwarm)
+    return { ...status, targets: targets.map(withoutAccess), volumes: own, drills };
   const names = new Set(own.map(({ volume }) => volume?.name));
   const isOwn = ({ kind, name, place }: BackupOmission): boolean =>
     kind === BackupOmissionKind.VOLUME
       ? names.has(name) || seesVolume(scope.user, name)
       : scope.view.service.where('name', place.toLowerCase()).some(scope.owns);
-  return { omissions: omissions.filter(isOwn), conditions: [], targets: [], volumes: own };
+  return { omissions: omissions.filter(isOwn), conditions: [], targets: [], volumes: own, drills };
 }
 
-function shownOperation(status: VolumeOperationStatus): VolumeOperationStatus {
+export function shownOperation(status: VolumeOperationStatus): VolumeOperationStatus {
   const { operation, message } = status;
   return {
     ...status,

@@ -20,6 +20,7 @@ import {
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
 import { storageFilters } from './backups.ts';
+import { ownCopies } from './copies.ts';
 import { shownRevisions, shownService, shownTask } from './former-values.ts';
 import { forecastsFor, ownStatus } from './problems.ts';
 import { ownRoutes } from './routes.ts';
@@ -108,6 +109,7 @@ function readFilters(scope: Scope): ReadFilters {
       const stacks = response.stacks.filter(({ stack }) => coversStack(user, stack));
       return { stacks, lacks: stacks.length === 0 ? [] : response.lacks };
     },
+    listStackCopies: (response) => ownCopies(user, response),
     getRollbackSpec: ofService,
     getServiceExplanation: ofService,
     getRebalancePlan: ofService,

@@ -13,6 +13,7 @@ const stackTypes = [
   'network',
   'secret',
   'config',
+  'copy',
   'container',
   'image',
 ];

@@ -3,7 +3,7 @@ import { ShoalError, unlessMissing } from '#lib/errors';
 import type { CallOptions } from '#lib/rpc/types';
 import { mapInBatches } from '#lib/slices';
 import type { ReadTx } from '#manager/state/store/types';
-import { coversStack, sharedNames, stackLabel, stackOf } from '#model/access/roles';
+import { coversStack, sharedNames, stackLabel, stackOf, stackOfName } from '#model/access/roles';
 import { aboutField } from '#model/base/validate';
 import { isPredefined, predefinedLabel } from '#model/network/network';
 import { isOneOff, sourceServiceId } from '#model/service/one-off';
@@ -125,9 +125,7 @@ export class Scope {
   withStackLabel({ spec }: Labelled): Labelled['spec'] {
     const annotations = spec?.annotations;
     if (annotations === undefined || stackOf(annotations) !== '') return spec;
-    const [stack] = this.user.stacks
-      .filter((each) => annotations.name.startsWith(`${each}_`))
-      .sort((a, b) => b.length - a.length);
+    const stack = stackOfName(this.user, annotations.name);
     if (stack === undefined) return spec;
     const labels = { ...annotations.labels, [stackLabel]: stack };
     return { ...spec, annotations: { ...annotations, labels } };

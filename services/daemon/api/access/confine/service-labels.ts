@@ -1,7 +1,7 @@
 /** Decides which of Shoal's own labels on a service need an admin. */
 
 import type { ReadTx } from '#manager/state/store/types';
-import { coversStack, stackOf } from '#model/access/roles';
+import { coversStack, stackOf, stackOfName } from '#model/access/roles';
 import { dependenciesOf } from '#model/service/depends-on';
 import { allSettings, settings } from '#model/settings/table';
 import type { ServiceSpec, UserSpec } from '#proto/gen/swarm';
@@ -21,10 +21,8 @@ function foreignDependencies({ user, spec, before, view }: LabelFacts): readonly
   const isOwn = (name: string): boolean => {
     const [service] = view.service.where('name', name);
     if (service !== undefined) return coversStack(user, stackOf(service.spec?.annotations));
-    return (
-      user.stacks.length === 0 ||
-      user.stacks.some((stack) => name.startsWith(`${stack.toLowerCase()}_`))
-    );
+    const stacks = user.stacks.map((stack) => stack.toLowerCase());
+    return stacks.length === 0 || stackOfName({ stacks }, name) !== undefined;
   };
   return dependenciesOf(spec)
     .filter(({ service }) => !kept.has(service.toLowerCase()) && !isOwn(service.toLowerCase()))

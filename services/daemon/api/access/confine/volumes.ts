@@ -3,7 +3,7 @@
  * volume belongs to the stack whose name it begins with, as `stack deploy` names it.
  */
 
-import { coversStack, isSharedWith, stackOf } from '#model/access/roles';
+import { coversStack, isSharedWith, stackOf, stackOfName } from '#model/access/roles';
 import { namedVolumeMounts, sourceKey } from '#model/volumes/mounts';
 import { mayHaveOptions } from '#model/volumes/report';
 import {
@@ -46,7 +46,7 @@ function hasDriverSettings({ volumeOptions }: Mount): boolean {
 
 export function seesVolume(user: UserSpec, name: string): boolean {
   if (user.stacks.length === 0 || isSharedWith(user, 'volume', name)) return true;
-  return user.stacks.some((stack) => name.startsWith(`${stack}_`));
+  return stackOfName(user, name) !== undefined;
 }
 
 /**

@@ -25,6 +25,7 @@ import {
 import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
 import { checkRunBackup } from './backups.ts';
+import { checkCopy } from './copies.ts';
 import { fallbackObjections } from './routes.ts';
 import type { Labelled, Scope } from './scope.ts';
 
@@ -173,6 +174,8 @@ export function writeChecks(scope: Scope): WriteChecks {
     followStack: ofStack,
     syncStack: ofStack,
     unfollowStack: ofStack,
+    copyStack: (request) => checkCopy(scope.user, request),
+    advanceStackCopy: ofStack,
     createService: ({ spec = ServiceSpec.create() }, options) =>
       scope.requireSpec(spec, undefined, options),
     updateService: (request, options) => checkUpdate(scope, request, options),

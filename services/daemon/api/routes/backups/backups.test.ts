@@ -72,6 +72,7 @@ const leader: Partial<Control> = {
     volumes: [statusOf('shop_db', workerId, 'shop_pg'), statusOf('bank_db', 'gone', 'bank_pg')],
     omissions: [],
     conditions: [],
+    drills: [],
   }),
   listBackups: async () => ({
     backups: ['', 'shop_db', 'bank_db'].map(backupOf),

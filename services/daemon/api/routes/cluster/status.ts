@@ -30,7 +30,10 @@ function ofStack(status: GetStatusResponse, name: string): GetStatusResponse {
   if (stacks.length === 0 && status.nodes > 0) {
     throw new ShoalError('not_found', `nothing found in stack: ${name}`);
   }
-  const problems = status.problems.filter((one) => isOwn(one) || roots.has(one.id));
+  // Whoever asks about a copy wants its problems to count.
+  const problems = status.problems
+    .filter((one) => isOwn(one) || roots.has(one.id))
+    .map((one) => ({ ...one, isOfCopy: false }));
   return { ...status, problems, advice: status.advice.filter(isOwn), stacks };
 }
 

@@ -1,6 +1,7 @@
 /**
- * Plans a service that still runs in Docker: it has no live task, whatever its mode. Its tasks are
- * removed as if it were scaled to zero, so after its release no restart policy counts them.
+ * Plans a service that must have no live task, whatever its mode: it still runs in Docker, waits for
+ * the volumes of its copy, or is the job of a drill. Its tasks are removed as if it were scaled to
+ * zero, so after its release no restart policy counts them.
  */
 
 import { isGlobal } from '#model/service/defaults';
@@ -11,7 +12,7 @@ import { isCompleted } from './jobs/iteration.ts';
 import type { Plan, PlanInput } from './plan.ts';
 import { hasEnded, isActive } from './task.ts';
 
-export function planServiceInDocker(info: PlanInput): Plan {
+export function planHeldService(info: PlanInput): Plan {
   const { service } = info;
   const draft = new Draft(info, isGlobal(service) ? 'by-node' : 'by-number');
   if (service.earlierRevision !== undefined) draft.patchService({ earlierRevision: undefined });
