@@ -65,8 +65,8 @@ class Builder {
   }
 
   action(text: string): void {
-    const opening = /^(range|if|with)\s(.*)$/s.exec(text);
-    const elseIf = /^else\s+(if|with)\s(.*)$/s.exec(text);
+    const opening = /^(range|if|with)\b(.*)$/s.exec(text);
+    const elseIf = /^else\s+(if|with)\b(.*)$/s.exec(text);
     if (opening !== null) this.#open(opening[1] ?? '', opening[2] ?? '', false);
     else if (elseIf !== null) {
       this.#else();

@@ -30,6 +30,7 @@ const cases: [string, string][] = [
   ['{{join .Tags ", "}} {{split "a,b" "," | len}}', 'a, b 2'],
   ['{{index .Tags 1}} {{index .Labels "x"}} {{(index .Ports 0).Published}}', 'b 1 80'],
   ['{{range .Ports}}<{{.Published}}>{{end}}', '<80><81>'],
+  ['{{range.Ports}}{{if.Nothing}}{{else if(.Published)}}+{{end}}{{end}}', '++'],
   ['{{range .Empty}}x{{else}}none{{end}}', 'none'],
   ['{{range $i, $p := .Ports}}{{$i}}={{$p.Published}} {{$.Name}};{{end}}', '0=80 web;1=81 web;'],
   ['{{range $k, $v := .Labels}}{{$k}}:{{$v}} {{end}}', 'x:1 y:2 '],
