@@ -33,6 +33,15 @@ services:
       mode: replicated-job
       restart_policy: { condition: on-failure, max_attempts: 3 }
 
+  # Runs only in a weekly copy of the stack, which has the data of the newest backup.
+  drill:
+    <<: *app
+    command: [node, drill.js]
+    deploy:
+      mode: replicated-job
+      labels:
+        shoal.drill: "@weekly"
+
   # Names the user and its database, which would otherwise be `app`.
   dump: { environment: { POSTGRES_USER: shop } }
   db: { environment: { POSTGRES_USER: shop } }

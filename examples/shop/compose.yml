@@ -1,5 +1,5 @@
-# A web application with PostgreSQL, a migration job, HTTPS and nightly backups.
-# Create a backup target first (docs/guides/backups.md), or remove the `shoal.backup` labels.
+# A web application with PostgreSQL, a migration job, HTTPS, nightly backups and a weekly drill.
+# Create a backup target first (docs/guides/backups.md), or remove `drill` and the `shoal.backup` labels.
 #
 #   openssl rand -hex 16 | shoal secret create shop_db-password -
 #   DOMAIN=shop.example.com shoal stack deploy --build -c compose.yml shop
@@ -35,6 +35,15 @@ services:
     deploy:
       mode: replicated-job
       restart_policy: { condition: on-failure, max_attempts: 3 }
+
+  # Runs only in a weekly copy of the stack, which has the data of the newest backup.
+  drill:
+    <<: *app
+    command: [node, drill.js]
+    deploy:
+      mode: replicated-job
+      labels:
+        shoal.drill: "@weekly"
 
   db:
     image: postgres:17

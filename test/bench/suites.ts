@@ -135,7 +135,7 @@ export const suites: Readonly<Record<string, Suite>> = {
     against: 'runs',
   },
   rebuild: {
-    about: "the rebuild of a stack with 2 GB from its target, compared with 'restic restore'",
+    about: "the rebuild and a copy of a stack with 2 GB, compared with 'restic restore'",
     run: async (options) => (await import('./volumes/rebuild.ts')).runRebuild(options),
     rounds: 3,
     peers: ['restic'],

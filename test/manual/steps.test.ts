@@ -32,7 +32,7 @@ test('steps: a file without a name, or a command without a prompt → an error',
   assert.throws(() => stepsOf(block('console', 'shoal status\n')), /must begin with a prompt/);
 });
 
-test('steps: the stack file of the guide to stacks, with its backups → the example shop', () => {
+test('steps: the stack file of the guide to stacks, with its backups and drill → the example shop', () => {
   const read = (path: string): string =>
     readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
   const filesOf = (page: string): string[] =>
@@ -41,8 +41,9 @@ test('steps: the stack file of the guide to stacks, with its backups → the exa
     );
   const [firstSteps = ''] = read('docs/guides/stacks.md').split('## Change it');
   const [backups = ''] = filesOf(read('docs/guides/backups.md'));
+  const [drill = ''] = filesOf(read('docs/guides/copies.md'));
   assert.deepEqual(
-    parse([...filesOf(firstSteps), backups].reduce(withAddition)),
+    parse([...filesOf(firstSteps), backups, drill].reduce(withAddition)),
     parse(read('examples/shop/compose.yml'), { merge: true }),
   );
 });

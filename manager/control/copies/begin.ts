@@ -1,5 +1,6 @@
 /** Plans a copy of a stack, creates its objects and begins its restores. */
 
+import { carriedPathLabel } from '#model/files/carried';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import { ignoreRejection } from '#lib/signal';
@@ -104,7 +105,9 @@ async function planCopy(deps: ControlDeps, request: CopyStackRequest, signal: Ab
     ...{ ...copy, drillJobId, volumes, hosts: [...new Set(hosts)] },
     createdAt: timestampOfMs(startMs),
     expiresAt: expiryOf(deps, request),
-    secrets: objects.secrets.map(({ object: _, ...names }) => names),
+    secrets: objects.secrets
+      .filter(({ object }) => object.spec?.annotations?.labels[carriedPathLabel] === undefined)
+      .map(({ object: _, ...names }) => names),
     configs: objects.configs.map(({ object: _, ...names }) => names),
     serviceNames: objects.services.map(({ spec }) => spec.annotations?.name ?? ''),
     notes: [...objects.notes, ...data.notes].slice(0, notesMax),

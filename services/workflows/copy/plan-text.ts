@@ -1,6 +1,5 @@
 /** Describes the plan of a copy of a stack, and its result. */
 
-import { timeText } from '#lib/text/human';
 import type { CopyJson } from '#services/shared/api-types/copies';
 import type { Item } from '#services/shared/api-types/derive';
 import {
@@ -35,5 +34,5 @@ export function resultText(copy: CopyJson): string {
   const oldest = oldestData(copy.Volumes, Date.parse(copy.CreatedAt));
   const data =
     oldest === undefined ? 'No volume was restored' : `Its oldest data was ${oldest.age} old`;
-  return `${Stack} runs as a closed copy of ${Source} until ${timeText(ExpiresAt)}. ${data}.\n`;
+  return `${Stack} runs as a closed copy of ${Source} until ${ExpiresAt.slice(0, 19)}Z. ${data}.\n`;
 }

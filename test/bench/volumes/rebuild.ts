@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- rebuild`: `cluster restore` of a stack with a built image and a large volume, until
- * its service runs. The peer is `restic restore` of that volume from the same repository, and a sync.
+ * its service runs, and then `stack copy` of it. The peer is `restic restore` of that volume from the same repository, and a sync.
  */
 import { spawnSync } from 'node:child_process';
 import { randomFillSync } from 'node:crypto';
@@ -29,6 +29,9 @@ interface Size {
   readonly imageMB: number;
 }
 
+/** In seconds: until the command ends, and until its task starts. */
+type Times = Readonly<Record<'seconds' | 'runs', number>>;
+
 function metricsOf([small, large, image]: readonly Size[]): Metric[] {
   const text = (size: Size | undefined): string =>
     `${((size?.files ?? 0) * fileBytes) / megabyte} MB of files, ${size?.imageMB} MB of image`;
@@ -41,6 +44,8 @@ function metricsOf([small, large, image]: readonly Size[]): Metric[] {
       unit: 's',
     },
     { id: 'fixed', what: `  with ${text(small)}`, unit: 's' },
+    { id: 'copy', what: `copy with ${text(large)}, until it runs`, unit: 's', goal: ratioAtMost(1.5) },
+    { id: 'copied', what: '  until the command ends', unit: 's' },
     { id: 'small', what: `peak memory of the daemon, ${text(small)}`, unit: 'MB' },
     { id: 'large', what: `  more with ${text(large)}`, unit: 'MB', goal },
     { id: 'image', what: `  more with ${text(image)}`, unit: 'MB', goal },
@@ -80,22 +85,28 @@ class Bench {
   }
 
   /** Starts with a new daemon, as a new machine does. */
-  async rebuild({ name }: Size): Promise<Record<'seconds' | 'runs' | 'peakMB', number>> {
+  async rebuild({ name }: Size): Promise<Times & { peakMB: number; copy: Times | undefined }> {
     const { lab } = this;
     for (const command of ['stop', 'start']) await lab.lab(command, host);
     await waitFor('the daemon', 60_000, () => lab.get(host, '/info'));
     const { pid } = must((await lab.status())[0], 'the lab has a host');
     const [before, growth] = [daemonBytes(pid), watchDaemonBytes(pid)];
-    const startMs = Date.now();
     const from = `--from-target ${this.#url(name)} --password-file ${this.#password}`;
-    const seconds = await secondsOf(() =>
-      lab.mustShoal(host, `cluster restore ${from} --replace ${host}=self`),
-    );
+    const times = await this.#timesOf(`cluster restore ${from} --replace ${host}=self`);
     const peakMB = (before + growth()) / megabyte;
-    const [{ Id = '' } = {}] = await lab.containers(host);
-    const startedAt = await lab.mustDocker(host, 'inspect', '-f', '{{.State.StartedAt}}', Id);
+    await lab.mustExec(host, 'sync');
+    const copy = name === 'large' ? await this.#timesOf('stack copy bench trial') : undefined;
     await this.#clear();
-    return { seconds, peakMB, runs: (Date.parse(startedAt.trim()) - startMs) / 1_000 };
+    return { ...times, peakMB, copy };
+  }
+
+  async #timesOf(line: string): Promise<Times> {
+    const { lab } = this;
+    const startMs = Date.now();
+    const seconds = await secondsOf(() => lab.mustShoal(host, line));
+    const newest = (await lab.mustDocker(host, 'ps', '--latest', '--quiet')).trim();
+    const startedAt = await lab.mustDocker(host, 'inspect', '-f', '{{.State.StartedAt}}', newest);
+    return { seconds, runs: (Date.parse(startedAt.trim()) - startMs) / 1_000 };
   }
 
   async plainRestore({ name }: Size): Promise<number> {
@@ -152,15 +163,17 @@ export async function runRebuild({ rounds, alone, quick }: BenchOptions): Promis
     for (const size of [small, large, image]) await bench.prepare(size);
     for (let round = 0; round < rounds; round++) {
       const base = await bench.rebuild(small);
-      const { seconds: time, runs, peakMB } = await bench.rebuild(large);
+      const { seconds: time, runs, peakMB, copy } = await bench.rebuild(large);
       const growth = {
         large: peakMB - base.peakMB,
         image: (await bench.rebuild(image)).peakMB - base.peakMB,
       };
       own.add({ time, runs, fixed: base.seconds, small: base.peakMB, ...growth });
+      if (copy) own.add({ copy: copy.runs, copied: copy.seconds });
       if (alone) continue;
       const plain = await bench.plainRestore(large);
-      peer.add({ time: plain, runs: plain, fixed: await bench.plainRestore(small) });
+      peer.add({ time: plain, runs: plain, copy: plain, copied: plain });
+      peer.add({ fixed: await bench.plainRestore(small) });
     }
     report();
     return true;

@@ -103,6 +103,7 @@ guide(
   },
   skipWithoutStorageTools,
 );
+guide('docs/guides/copies.md', {}, skipWithoutStorageTools);
 guide('README.md');
 
 test('a page with a wrong flag, line or phrase → following it fails', async () => {

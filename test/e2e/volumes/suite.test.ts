@@ -5,6 +5,7 @@ import { skipWithoutStorageTools as skip } from '../../support/storage-tools.ts'
 import { anonymousVolumeTests } from './anonymous.ts';
 import { backupTests } from './backups.ts';
 import { carriedPathTests } from './carried-paths.ts';
+import { copyTests } from './copies.ts';
 import { disasterTests } from './disaster.ts';
 import { folderTests } from './folders.ts';
 import { lab, outside } from './lab.ts';
@@ -23,6 +24,7 @@ describe('three managers, and two workers with small disks', () => {
   describe('folders', folderTests);
   describe('anonymous volumes', anonymousVolumeTests);
   describe('carried paths', carriedPathTests);
+  describe('copies', { skip }, copyTests);
   describe('backups', { skip }, backupTests);
 });
 

@@ -100,11 +100,12 @@ function addCertificateCommands(user: ShoalCommand, context: Context): void {
     .alias('create')
     .description('Add a user, with a certificate and a Docker context')
     .requiredOption('--role <string>', roleHelp)
-    .listOption('--stack <list>', 'Limit the role to a stack')
+    .listOption('--stack <list>', 'Limit the role to a stack, or to those that begin alike (pr-*)')
     .listOption('--share <list>', 'Allow the use of another object, as KIND:NAME')
     .examples(
       'shoal user add ana --role admin',
       'shoal user add ci --role operator --stack shop --share network:proxy -o ci.tar',
+      "shoal user add previews --role operator --stack 'pr-*' --share copy-of:shop",
     )
     .action((name: string, flags: AddFlags) => {
       const fields = { Name: name, Role: flags.role, Stacks: flags.stack, Shared: flags.share };
