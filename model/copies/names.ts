@@ -1,5 +1,7 @@
 /** Names the objects, volumes and images of a copy of a stack. */
 
+import { sha256Hex } from '#lib/sha256';
+
 /** On a service, a volume or a built image: the id of the copy that it belongs to. */
 export const copyLabel = 'shoal-stack.copy';
 
@@ -36,9 +38,12 @@ export function sourceAlias({ source, stack }: Copying, service: string): string
   return source + service.slice(stack.length);
 }
 
-/** A build for a copy must not move a tag that the source's next deployment would take. */
-export function imageInCopy({ stack, id }: Copying, service: string): string {
-  return `${stack}-${service}:copy-${id.slice(0, tagIdChars)}`.toLowerCase();
+/**
+ * A build for a copy must not move a tag that the source's next deployment would take. Each `image` of
+ * the files has its own substitute.
+ */
+export function imageInCopy({ stack, id }: Copying, service: string, image = ''): string {
+  return `${stack}-${service}:copy-${sha256Hex(id + image).slice(0, tagIdChars)}`.toLowerCase();
 }
 
 export function isImageOfCopy(name: string): boolean {

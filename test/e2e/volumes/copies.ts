@@ -172,6 +172,7 @@ export function copyTests(): void {
     checkout.write({ key: 'secret-2', 'www/page': 'page-2' });
     checkout.write({ 'app/Dockerfile': 'FROM busybox\nENV BRANCH=new\n' });
     assert.match(await shoal('stack deploy --build pr-1'), /pr-1_db runs without its published/);
+    assert.match(await shoal('stack deploy pr-1'), /Stack pr-1 is up to date/);
     const script = 'cat /www/page /run/secrets/key; echo $BRANCH';
     assert.equal(await inTask('pr-1', script), 'page-2secret-2new\n');
     assert.equal(await inTask('notes', script), 'page-1secret-1\n');

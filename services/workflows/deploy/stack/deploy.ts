@@ -3,6 +3,9 @@
  * and waits until every service of the files runs.
  */
 
+import type { ServiceJson } from '#services/shared/api-types/cluster';
+import { stackFilter } from './objects.ts';
+import { imageLabel } from '#services/shared/service-spec/stack-labels';
 import { Exit } from '#lib/process/exit';
 import { capitalize } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
@@ -251,6 +254,18 @@ async function readyCopy(context: DeployContext, stack: string): Promise<CopyJso
   throw new Error(`the copy ${stack} does not have its data yet: ${advice}`);
 }
 
+/** Without `--build`, a copy keeps what was built for it, as any stack does. */
+async function filesInCopy(
+  context: DeployContext,
+  files: StackSource,
+  copy: CopyJson,
+  { build }: DeployFlags,
+): Promise<StackSource> {
+  const services = await context.client().list<ServiceJson>('/services', [stackFilter(copy.Stack)]);
+  const images = services.map(({ Spec }) => Spec.Labels?.[imageLabel]);
+  return sourceInCopy(files, copy, (image) => build === true || images.includes(image));
+}
+
 export async function deployStack(
   caller: DeployContext,
   stack: string,
@@ -261,7 +276,7 @@ export async function deployStack(
   caller.journal?.hide(files.secretTexts);
   const plain = patient(caller, given);
   const copy = await readyCopy(plain, stack);
-  const source = copy ? sourceInCopy(files, copy, given.build === true) : files;
+  const source = copy ? await filesInCopy(plain, files, copy, given) : files;
   const { rollbackOnFailure = source.loaded.options.rollback_on_failure ?? false } = given;
   const flags = { ...given, rollbackOnFailure };
   if (rollbackOnFailure && flags.detach === true) {

@@ -32,6 +32,9 @@ import type { StackSpecs } from '#services/shared/compose/specs/stack-specs';
 import { type Finding, named } from '../plan/types.ts';
 import type { StackSource } from './source.ts';
 
+/** Whether the copy has its own image of this name, or gets it now. */
+type IsBuilt = (image: string) => boolean;
+
 function copying({ ID, Source, Stack }: CopyJson): Copying {
   return { id: ID, source: Source, stack: Stack };
 }
@@ -51,7 +54,7 @@ function withOwnData(all: Project['secrets'], copy: CopyJson, copied: CopyJson['
 }
 
 /** Services that name the same image share its build. A part's image is the same in every stack. */
-function withOwnImages({ services }: Project, copy: CopyJson): Project['services'] {
+function withOwnImages({ services }: Project, copy: CopyJson, isBuilt: IsBuilt): Project['services'] {
   const built = Object.entries(services).flatMap(([key, { build }]) =>
     build && !build.source.isPart ? key : [],
   );
@@ -59,17 +62,16 @@ function withOwnImages({ services }: Project, copy: CopyJson): Project['services
     const builder = built.find((one) =>
       service.image ? services[one]?.image === service.image : one === key,
     );
-    return builder === undefined
-      ? service
-      : { ...service, image: imageInCopy(copying(copy), builder) };
+    const image = builder && imageInCopy(copying(copy), builder, service.image);
+    return image && isBuilt(image) ? { ...service, image } : service;
   });
 }
 
-function projectInCopy(project: Project, copy: CopyJson, builds: boolean): Project {
+function projectInCopy(project: Project, copy: CopyJson, isBuilt: IsBuilt): Project {
   const nameOf = (key: string, name: string | undefined): string =>
     nameInCopy(copying(copy), name ?? key);
   return {
-    services: builds ? withOwnImages(project, copy) : project.services,
+    services: withOwnImages(project, copy, isBuilt),
     networks: mapValues(project.networks, (network, key) => {
       const { name, external, driver = 'overlay', driver_opts, ipam: _, ...rest } = network;
       const overlay = { ...rest, ...(driver === 'overlay' && driver_opts && { driver_opts }) };
@@ -84,10 +86,10 @@ function projectInCopy(project: Project, copy: CopyJson, builds: boolean): Proje
 }
 
 /** The label makes each image differ from the source's, so that it can go with the copy. */
-export function sourceInCopy(source: StackSource, copy: CopyJson, builds: boolean): StackSource {
+export function sourceInCopy(source: StackSource, copy: CopyJson, isBuilt: IsBuilt): StackSource {
   return {
     ...source,
-    loaded: { ...source.loaded, project: projectInCopy(source.loaded.project, copy, builds) },
+    loaded: { ...source.loaded, project: projectInCopy(source.loaded.project, copy, isBuilt) },
     build: (settings, tags) => {
       const own = tags.filter(isImageOfCopy);
       if (own.length === 0) return source.build(settings, tags);
