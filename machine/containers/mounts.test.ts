@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { systemDisk } from '#lib/disk/system-disk';
 import { FakeClock } from '#lib/testing/fake-clock';
+import { copyLabel } from '#model/copies/names';
 import { templateContextOf } from '#model/templates/expand';
 import type { Mount } from '#proto/gen/swarm';
 import {
@@ -393,5 +394,30 @@ test('mounts: an isolated task → it can write to no share that its node has', 
     assert.equal(await bind('above'), 'bind,rprivate,rw');
     const options = { type: 'nfs', o: 'addr=192.0.2.1', device: ':/files' };
     await volumes.create({ name: 'files', labels: {}, options, ownerTaskId: '' });
-    await assert.rejects(optionsOf(MountType.VOLUME, 'files'), /a rehearsal must not mount/);
+    await assert.rejects(
+      optionsOf(MountType.VOLUME, 'files'),
+      /a rehearsal or a copy must not mount/,
+    );
+  }));
+
+test('mounts: the volume of a copy of a stack → only its tasks mount it, and they mount no other', () =>
+  inDirectory(async ({ volumes }) => {
+    const deps = {
+      disk: systemDisk,
+      volumes,
+      fill: async () => {},
+      findImage: () => assert.fail(),
+    };
+    const mount = (source: string, copyId: string, labels = {}): Promise<unknown> => {
+      const volumeOptions = createMountVolumeOptions({ labels });
+      const mounts = [createMount({ type: MountType.VOLUME, source, target: '/d', volumeOptions })];
+      const input = { mounts, imageVolumes: [], taskId: 't', context: undefined, copyId };
+      return prepareMounts(input, deps);
+    };
+    await mount('plain', '');
+    await mount('copied', 'c1', { [copyLabel]: 'c2' });
+    await mount('copied', 'c1');
+    await assert.rejects(mount('copied', ''), /belongs to a copy of a stack/);
+    for (const source of ['plain', 'copied'])
+      await assert.rejects(mount(source, 'c2'), /does not belong to this copy/);
   }));

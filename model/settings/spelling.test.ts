@@ -59,7 +59,7 @@ test('spelling: every word of every setting, in upper case → that word', () =>
 test('spelling: any valid text → the same meaning', async () => {
   const parts = ['1', '30', 'm', 'h', 'd', '%:', ',', ' ', '\n', 'a.test', 'daily=', 'pid', 'none'];
   const texts = fc.array(fc.constantFrom(...parts), { maxLength: 5 }).map((all) => all.join(''));
-  const rows = allSettings.filter(({ name }) => !name.endsWith('schedule'));
+  const rows = allSettings.filter(({ name }) => !/(schedule|drill)$/.test(name));
   const keepsMeaning = (text: string): void => {
     for (const { name, type } of rows) {
       let before: unknown;

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { abortable } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
+import { copyLabel } from '#model/copies/names';
 import type { MountRequest } from '../../runtime/types.ts';
 import { FencedError } from '../gate.ts';
 import { spacePeriodMs } from './copies.ts';
@@ -314,4 +315,24 @@ test('programs: rsync fails → its error until it has worked, and from then on 
   assert.deepEqual(await look(async () => '3.2.7'), ['3.2.7', '']);
   assert.deepEqual(await look(fails), ['3.2.7', '']);
   assert.deepEqual(await look(async () => undefined), ['', '']);
+});
+
+test('removing a copy of a stack → only its volumes go, and none under a running container', async () => {
+  const node = await WorkNode.boot();
+  await node.create('pr-1_mine', rows);
+  for (const [name, id] of Object.entries({ 'pr-1_db': 'c1', 'pr-10_db': 'c2' }))
+    await node.volumes.create({ ...requestOf(name), labels: { [copyLabel]: id } });
+  await node.run('t', 'pr-1_db');
+  await assert.rejects(node.work.removeStackCopy('c1'), /volume is in use/);
+  node.runtime.end('t', 0);
+  await node.work.removeStackCopy('c1');
+  assert.deepEqual((await node.names()).toSorted(), ['pr-10_db', 'pr-1_mine']);
+});
+
+test('room for a copy of a stack → what the disk takes before it counts as filling', async () => {
+  const node = await WorkNode.boot();
+  const roomBytes = await node.work.roomBytes();
+  assert.ok(roomBytes > 0 && roomBytes < node.availableBytes);
+  node.availableBytes -= roomBytes + 1;
+  assert.equal(await node.work.roomBytes(), 0);
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { stackCopies } from '#model/copies/record';
 import { volumeOperations } from '#model/volumes/operations';
 import {
   Cluster,
@@ -15,6 +16,8 @@ import {
   RootCA,
   Service,
   ServiceSpec,
+  StackCopy,
+  StackCopyPhase,
   StoreSnapshot,
   Task,
   TaskSpec,
@@ -54,6 +57,26 @@ test('rebuild: the state was saved during a restore → only the ended operation
     volumeOperations.resourceOf(`${phase}`, VolumeOperation.create({ phase })),
   );
   assert.deepEqual(forRebuild(StoreSnapshot.create({ resources })).resources, resources.slice(2));
+});
+
+test('rebuild: the state has a copy of a stack → it runs nothing, and is being removed', () => {
+  const copy = StackCopy.create({ id: 'c', stack: 'pr-1', phase: StackCopyPhase.READY });
+  const status = TaskStatus.create({ state: TaskState.COMPLETE });
+  const { services, tasks, resources } = forRebuild(
+    StoreSnapshot.create({
+      services: ['', 'c'].map((copyId) => Service.create({ copyId })),
+      tasks: ['', 'c'].map((copyId, slot) => Task.create({ copyId, slot, status })),
+      resources: [stackCopies.resourceOf(copy.stack, copy)],
+    }),
+  );
+  assert.deepEqual(
+    [...services, ...tasks].map(({ copyId }) => copyId),
+    ['', ''],
+  );
+  assert.deepEqual(
+    resources.map((one) => stackCopies.of(one).phase),
+    [StackCopyPhase.REMOVING],
+  );
 });
 
 test('rehearsal: a share, a log server and constraints → no revision of the service has them', () => {

@@ -6,9 +6,11 @@ import { nullLogger } from '#lib/log';
 import { ProblemKeeper } from '#manager/health/problems/keeper';
 import { stalledWrites, type WriteProgress } from '#manager/health/problems/stalled-writes';
 import { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
+import { stackLabel } from '#model/access/roles';
 import { alertMutes } from '#model/alerts/records';
 import { putTarget } from '#model/backups/targets';
 import { timestampOfMs } from '#model/base/time';
+import { stackCopies } from '#model/copies/record';
 import { openProblems } from '#model/problems/open';
 import {
   Annotations,
@@ -16,10 +18,17 @@ import {
   BackupTargetSpec,
   Cluster,
   ClusterSpec,
+  DrillResult,
+  JobSchedule,
+  JobStatus,
   NodeStatusState,
   Placement,
+  ReplicatedJob,
   Secret,
   SecretSpec,
+  Service,
+  ServiceSpec,
+  StackCopy,
   TaskState,
   TaskStatus,
 } from '#proto/gen/swarm';
@@ -143,6 +152,26 @@ test('alerter: an update, a drain and a new leader → no message; a crash loop 
     titles.push(...(await swarm.pass(24)).titles);
   }
   assert.match(titles.join('\n'), /^\w+: service web.*no database.*$/);
+});
+
+test('alerter: a service of a copy finds no node, and a drill fails → a message only for the drill', async (t) => {
+  const swarm = await Swarm.start(t);
+  const named = (name: string, labels: Record<string, string>) => ({
+    annotations: Annotations.create({ name, labels }),
+  });
+  const task = { placement: Placement.create({ constraints: ['node.id==n9'] }) };
+  const spec = named('web', { [stackLabel]: 'pr-1' });
+  await swarm.createService('web', { replicas: 1, task, spec });
+  await swarm.store.update((tx) => {
+    stackCopies.put(tx, 'pr-1', StackCopy.create({ stack: 'pr-1' }));
+    const drill = named('check', { [stackLabel]: 'shop', 'shoal.drill': '@weekly' });
+    const spec = ServiceSpec.create({ ...drill, replicatedJob: ReplicatedJob.create() });
+    const schedule = JobSchedule.create({ drill: DrillResult.create({ error: '0 orders' }) });
+    const jobStatus = JobStatus.create({ schedule });
+    tx.create('service', Service.create({ id: 'check', spec, jobStatus }));
+  });
+  assert.match((await swarm.pass(180)).titles.join('\n'), /^WARNING: service check.*0 orders$/);
+  assert.equal(swarm.causes().length, 2);
 });
 
 test('alerter: a backup fails for its password → one message with that reason', async (t) => {

@@ -174,15 +174,17 @@ describe('the autoscaler', () => {
     assert.equal(cluster.problem, 'the value of the query is negative');
   });
 
-  test('the service runs in Docker → it is not scaled', async () => {
-    const cluster = await start(2, { query: 'queue', target: '1' });
-    cluster.queryValue = 9;
-    await cluster.store.update((tx) =>
-      tx.update('service', { ...cluster.service('web'), runsInDocker: true }),
-    );
-    const held = cluster.service('web');
-    await cluster.after(60);
-    assert.equal(cluster.service('web'), held);
+  test('the service runs in Docker, or is in a copy → it is not scaled', async () => {
+    for (const change of [{ runsInDocker: true }, { copyId: 'c' }]) {
+      const cluster = await start(2, { query: 'queue', target: '1' });
+      cluster.queryValue = 9;
+      await cluster.store.update((tx) =>
+        tx.update('service', { ...cluster.service('web'), ...change }),
+      );
+      const held = cluster.service('web');
+      await cluster.after(60);
+      assert.equal(cluster.service('web'), held);
+    }
   });
 
   test('the load rises and falls → tasks follow, and the spec stays', async () => {

@@ -5,6 +5,7 @@
 
 import { must } from '#lib/assert';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
+import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { type ModelCall, ModelStorage } from '#lib/restic/testing/model';
 import type { Snapshot } from '#lib/restic/types';
@@ -71,8 +72,18 @@ export function specWith(name: string, volumes: Volumes): ServiceSpec {
   return serviceSpec(name, { task: TaskSpec.create({ container }) });
 }
 
+const unanswered = () => Promise.reject(new ShoalError('unavailable', 'no answer'));
+
 export class BackupSite {
-  readonly #fixture = createFixture({ backups: () => this.keeper });
+  readonly #fixture = createFixture({
+    backups: () => this.keeper,
+    agentOf: (nodeId) => ({
+      ...{ checkTaskPorts: unanswered, findImage: unanswered },
+      ...{ findPrograms: unanswered, tryEncryption: unanswered },
+      measureRoom: async () => ({ roomBytes: await this.roomOf(nodeId) }),
+    }),
+  });
+  readonly deps = this.#fixture.deps;
   readonly disk = new MemoryDisk().mount();
   readonly store = this.#fixture.store;
   readonly clock = this.#fixture.clock;
@@ -87,6 +98,8 @@ export class BackupSite {
   imageAccess: ImageAccess | undefined;
   /** Whether a node's machine answers probes through the tunnel. It ignores all others. */
   answers = (node: Node): boolean => isReady(node);
+  /** The bytes that a node can take. */
+  roomOf = (_nodeId: string): number | Promise<number> => 1e12;
   keeper = this.#newKeeper();
 
   /** Runs `body` with the nodes w1, w2 and w3, and the secret `key`. */
