@@ -67,7 +67,11 @@ export function parseSchedule(spec: ServiceSpec): Schedule | undefined {
   return { times, overlap, deadlineMs: read(labels, settings.deadline) };
 }
 
+// The annotations let the bundler leave the cron library out of `shoal`.
+const ofJob = /* @__PURE__ */ forStoredWith(settings.schedule, parseSchedule);
+const ofDrill = /* @__PURE__ */ forStoredWith(settings.drill, parseSchedule);
+
 /** The schedule of a stored job. With an invalid one, the job never runs by itself. */
-export const scheduleOf: (spec: ServiceSpec | undefined) => Schedule | undefined =
-  // The annotation lets the bundler leave the cron library out of `shoal`.
-  /* @__PURE__ */ forStoredWith(settings.schedule, parseSchedule);
+export function scheduleOf(spec: ServiceSpec | undefined): Schedule | undefined {
+  return ofJob(spec) ?? ofDrill(spec);
+}

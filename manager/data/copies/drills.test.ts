@@ -95,6 +95,19 @@ test('drill: fails, then passes → one problem until then; its measures; no cop
     assert.deepEqual([leader.problems, shop.copies], [[], []]);
   }));
 
+test('drill: its time comes, also while the swarm has no leader → it runs once', () =>
+  Leader.with(async (leader, { site }) => {
+    const schedules = new JobSchedules({ ...site.deps, log: nullLogger });
+    site.clock.jump(30 * 24 * hourMs);
+    schedules.start();
+    await settle();
+    await leader.end('');
+    await site.pass(minuteMs);
+    await schedules.stop();
+    assert.equal(leader.runs.length, 1);
+    assert.ok(msOfTimestamp(leader.status?.nextAt) > site.clock.now());
+  }));
+
 test('drill: a label that cannot work → refused', () =>
   Shop.with(async (shop) => {
     const withLabels = (labels: object) => ({ ...job, labels: { ...drill.labels, ...labels } });
@@ -142,4 +155,16 @@ test('drill: its backup is gone → failed without a copy', () =>
     await leader.runNow();
     assert.deepEqual(leader.runs, []);
     assert.match(leader.problems.join(), /failed: cannot copy stack shop: .*shop_data/);
+  }));
+
+test('drill: no leader begins or ends it → overdue', () =>
+  Leader.with(async (leader, { site }) => {
+    await leader.stop();
+    await site.pass(7 * 24 * hourMs + 11 * minuteMs);
+    assert.match(leader.problems.join(), /overdue/);
+    await leader.runNow();
+    await site.pass(drillMsMax);
+    assert.deepEqual(leader.problems, []);
+    await site.pass(11 * minuteMs);
+    assert.match(leader.problems.join(), /overdue/);
   }));
