@@ -40,6 +40,25 @@ test('copy: its restores succeed → only then may tasks and commands start', ()
     assert.equal((await site.control.createOneOffTask(run, context)).task?.copyId, id);
   }));
 
+test('copy: its tasks may start → each replica is tied to the node of its restored volume', () =>
+  Shop.with(async (shop, site) => {
+    const replicated = { replicas: 2 };
+    await shop.create('shop_pg', { ...mounting('shop_pg{{.Task.Slot}}'), spec: { replicated } });
+    for (const slot of [1, 2]) {
+      await site.place('shop_pg', slot, [`shop_pg${slot}`], 'w1');
+      await site.backUp(`shop_pg${slot}`);
+    }
+    const labels = { 'shoal.drill': '@daily' };
+    await shop.create('shop_check', { ...job, ...mounting('shop_data'), labels });
+    const { volumes } = await shop.copy();
+    const tied = serviceVolumes(site.store.view).filter(({ name, nodeId }) =>
+      volumes.some(({ toName, toNodeId }) => toName === name && toNodeId === nodeId),
+    );
+    assert.deepEqual(tied.map(({ record, name }) => `${record.replica} ${name}`).sort(), [
+      ...['0 pr-1_data', '1 pr-1_data', '1 pr-1_pg1', '2 pr-1_pg2'],
+    ]);
+  }));
+
 const endings: Record<string, (shop: Shop) => Promise<unknown>> = {
   'a user removes it amid its restore': (shop) => shop.step('REMOVE'),
   'its restore fails': (shop) => shop.endRestores('no space left'),

@@ -5,14 +5,21 @@
 
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { type LeaderLoopDeps, wakeOn } from '#manager/state/loop/leader-loop';
+import { nextTaskOf } from '#manager/state/places/inventory';
+import { placeOn } from '#manager/state/places/places';
+import { putRecord, storedRecord } from '#manager/state/places/records';
 import type { Change, ReadTx, WriteTx } from '#manager/state/store/types';
 import { lookMs } from '#manager/tasks/cron/decide';
 import { msOfTimestamp } from '#model/base/time';
 import { stackCopies } from '#model/copies/record';
+import { desiredReplicas } from '#model/scaling/replicas';
+import { namesOn } from '#model/volumes/names';
+import { nodeBoundSources } from '#model/volumes/node-bound';
 import { isOpen, volumeOperations } from '#model/volumes/operations';
 import {
   RebuildVolumeOutcome as Outcome,
   StackCopyPhase as Phase,
+  type Service,
   type StackCopy,
 } from '#proto/gen/swarm';
 import { advanceRemoval, beginRemoval, ownedBy } from './removal.ts';
@@ -44,10 +51,29 @@ function advanceRestore(tx: WriteTx, copy: StackCopy): void {
   }
 }
 
+/** Otherwise a replica whose first task fails before it starts may go to another node, and start empty. */
+function tieToVolumes(tx: WriteTx, { volumes }: StackCopy, service: Service): void {
+  const { annotations, replicated, replicatedJob } = service.spec ?? {};
+  const serviceName = annotations?.name.toLowerCase() ?? '';
+  const length = replicated ? desiredReplicas(service) : replicatedJob?.totalCompletions;
+  const slots = Array.from({ length: length ?? 0 }, (_, at) => String(replicated ? at + 1 : at));
+  for (const { toName, toNodeId } of volumes.filter(({ backup }) => backup !== undefined)) {
+    const node = tx.node.get(toNodeId) ?? { id: toNodeId, description: undefined };
+    for (const replica of length === undefined ? [toNodeId] : slots) {
+      const record = storedRecord(tx, { serviceName, replica });
+      const task = nextTaskOf(service, record);
+      if (namesOn(task, nodeBoundSources(task.spec), node).includes(toName))
+        putRecord(tx, { ...record, places: [...record.places, placeOn(node, toName)] });
+    }
+  }
+}
+
 function releaseServices(tx: WriteTx, copy: StackCopy): void {
   const waiting = tx.service.all().filter((one) => one.copyId === copy.id && one.awaitsData);
-  for (const service of waiting.slice(0, servicesPerTransactionMax))
+  for (const service of waiting.slice(0, servicesPerTransactionMax)) {
+    tieToVolumes(tx, copy, service);
     tx.update('service', { ...service, awaitsData: false });
+  }
 }
 
 export class CopyKeeper extends ReconcileLoop {
