@@ -119,6 +119,27 @@ test('removal: neighbours with similar names → only what the copy owns goes, a
     assert.deepEqual([shop.names, records], [others, ['shop_db']]);
   }));
 
+test('removal: another stack has had names of the copy since → its records stay', () =>
+  Shop.with(async (shop, site) => {
+    await shop.copy();
+    const { store } = site;
+    await shop.create('pr-1_x_db', { labels: { [stackLabel]: 'pr-1' } });
+    await shop.remove('pr-1_x_db');
+    await shop.create('pr-1_x_db', mounting('pr-1_x_data'));
+    await site.place('pr-1_x_db', 1, ['pr-1_x_data'], 'w3');
+    const volumes = [NodeVolume.create({ name: 'pr-1_data', trackedId: 'moved' })];
+    await site.describe('w2', { volumes });
+    const moved = TrackedVolume.create({ id: 'moved', name: 'pr-1_data', nodeId: 'w2' });
+    await store.update((tx) => putTracked(tx, moved));
+    const records = () => [
+      allRecords(store.view).filter(({ serviceName }) => serviceName !== 'pr-1_db'),
+      trackedVolumes.all(store.view),
+    ];
+    const before = records();
+    await shop.step('REMOVE');
+    assert.deepEqual([shop.copies, records()], [[], before]);
+  }));
+
 test('removal: a node has its volumes → it is told, and awaited only while it is up', () =>
   Shop.with(async (shop, site) => {
     const { store } = site;

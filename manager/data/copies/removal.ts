@@ -10,10 +10,12 @@ import { stackCopies } from '#model/copies/record';
 import { followedStacks } from '#model/git/followed';
 import { hostnameOf } from '#model/node/basics';
 import { openOperations } from '#model/volumes/operations';
+import { reportedVolume } from '#model/volumes/report';
 import { trackedVolumes } from '#model/volumes/tracked';
 import {
   type StackCopy,
   StackCopyPhase,
+  type TrackedVolume,
   VolumeOperationPhase,
   VolumePlaceState,
 } from '#proto/gen/swarm';
@@ -59,16 +61,28 @@ export function awaitedByRemoval(view: ReadTx, { id }: StackCopy): string | unde
   return network && `a container is attached to network ${network.spec?.annotations?.name}`;
 }
 
+/** By now only nodes that are down have volumes of the copy. */
+function isOfOthers(view: ReadTx, copy: StackCopy, volume: TrackedVolume): boolean {
+  const node = view.node.get(volume.nodeId);
+  if (volume.lastBackup !== undefined) return true;
+  if (node?.description?.volumeSupport?.copyIds.includes(copy.id)) return false;
+  return reportedVolume(node, volume.name)?.trackedId === volume.id;
+}
+
+/** These go by names, which another stack may have taken since. */
 function removeRecords(tx: WriteTx, copy: StackCopy): void {
-  const names = copy.serviceNames.map((name) => name.toLowerCase());
+  const names = copy.serviceNames
+    .map((name) => name.toLowerCase())
+    .filter((name) => tx.service.where('name', name).length === 0);
   const replicas = allRecords(tx).filter(({ serviceName }) => names.includes(serviceName));
   const used = replicas
     .flatMap(({ places }) => places)
     .filter(({ state }) => state !== VolumePlaceState.ASSIGNED)
     .map(({ name }) => name);
   const volumes = new Set([...used, ...copy.volumes.map(({ toName }) => toName)]);
-  for (const { id, name, lastBackup } of trackedVolumes.all(tx))
-    if (volumes.has(name) && lastBackup === undefined) trackedVolumes.put(tx, id, undefined);
+  for (const one of trackedVolumes.all(tx))
+    if (volumes.has(one.name) && !isOfOthers(tx, copy, one))
+      trackedVolumes.put(tx, one.id, undefined);
   for (const record of replicas) putRecord(tx, { ...record, places: [] });
   for (const record of allDeployments(tx, copy.stack)) removeDeployment(tx, record);
   stackCopies.put(tx, copy.stack, undefined);
