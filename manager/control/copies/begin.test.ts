@@ -108,3 +108,14 @@ test('copy: it exists → an older node cannot become a manager', () =>
     await shop.begin();
     assert.match(obstacle() ?? '', /has copies of stacks/);
   }));
+
+test('copy: a volume gets the name while the objects are made → it is not replaced', () =>
+  Shop.with(async (shop, site) => {
+    const stop = site.store.watch(() => {
+      if (shop.copies[0]?.phase !== StackCopyPhase.CLONING) return;
+      stop();
+      void reportVolume(site, 'pr-1_data');
+    });
+    await assert.rejects(shop.begin(), /pr-1 is being removed|node w2 has a volume pr-1_data/);
+    assert.deepEqual(site.open, []);
+  }));

@@ -125,6 +125,11 @@ function beginRestores({ clock, random }: ControlDeps, tx: WriteTx, copy: StackC
       const request = { volumes, fromNodeId: toNodeId, toNodeId, isRecovery: false };
       const moment = { nowMs: clock.now(), random };
       const operation = beginRestore(tx, { ...request, target: backup?.target ?? '' }, moment);
+      const taken = operation.volumes.find(({ presentId }) => presentId !== '');
+      if (taken !== undefined) {
+        const why = `node ${operation.toHostname} has a volume ${taken.name}`;
+        throw new ShoalError('failed_precondition', `${why}; choose another name for the copy`);
+      }
       putOperation(tx, { ...operation, copyId: copy.id, stack: copy.stack });
       return operation.id;
     },
