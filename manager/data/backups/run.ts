@@ -39,7 +39,8 @@ export function planRun(view: ReadTx, request: RunBackupRequest): RunPlan {
       .map(({ nodeId, hostname }) => ({ name: one, nodeId, hostname }));
   const isLeftOut = (volume: UnusedVolume): boolean =>
     node === '' && isUnusedCopy(view, volume, inventory);
-  if (inventory.some((one) => one.name === name && one.service.copyId !== '')) {
+  const claims = inventory.filter((one) => one.name === name);
+  if (claims.length > 0 && claims.every(({ service }) => service.copyId !== '')) {
     const why = 'it belongs to a copy of a stack; "shoal volume backup" saves it to a file';
     throw new ShoalError('failed_precondition', `cannot back up volume ${name}: ${why}`);
   }

@@ -180,3 +180,13 @@ test('copy: with volumes, images and schedules of its own → no backups and no 
     await assert.rejects(site.run('pr-1_data'), /it belongs to a copy of a stack/);
     assert.equal(decide(shop.service('pr-1_report'), site.clock.now() + hourMs, 0).kind, 'wait');
   }));
+
+test("backup: a copy tries to mount a neighbour's volume → that still gets its backups", () =>
+  Shop.with(async (shop, site) => {
+    await shop.copy();
+    for (const name of ['pr-1_web', 'pr-1_x_db']) {
+      await shop.create(name, mounting('pr-1_x_data'));
+      await site.place(name, 1, ['pr-1_x_data'], 'w3');
+    }
+    assert.equal((await site.run('pr-1_x_data')).length, 1);
+  }));
