@@ -156,5 +156,6 @@ function scheduleFrom(nowMs: number): JobSchedule {
 }
 
 function unfinished(schedule: JobSchedule): JobSchedule {
-  return { ...schedule, finishedAt: undefined, completedTasks: 0, failedTasks: 0 };
+  const drill = schedule.drill && { ...schedule.drill, attempts: 0 };
+  return { ...schedule, drill, finishedAt: undefined, completedTasks: 0, failedTasks: 0 };
 }

@@ -149,6 +149,12 @@ test('drill: the leader changes → a new copy, up to three times', () =>
     assert.match(leader.problems.join(), /the leader changed during each of 3 attempts/);
   }));
 
+test('drill: forced again and again → each replaces the one before, and none counts as an attempt', () =>
+  Leader.with(async (leader, shop) => {
+    for (let run = 0; run < 4; run++) await leader.runNow();
+    assert.deepEqual([leader.runs.length, shop.copies.length, leader.problems], [4, 1, []]);
+  }));
+
 test('drill: its backup is gone → failed without a copy', () =>
   Leader.with(async (leader, { site }) => {
     site.lose(site.snapshots('shop_data')[0]?.id ?? '', 'snapshot');

@@ -92,7 +92,7 @@ function measuresOf({ createdAt, readyAt, volumes }: StackCopy): Partial<DrillRe
 function finish(tx: WriteTx, job: Service, result: Partial<DrillResult>, nowMs: number): void {
   const failedTasks = result.error ? 1 : 0;
   const counts = { completedTasks: 1 - failedTasks, failedTasks };
-  const jobStatus = finishedJobStatus(withResult(job, { ...result, attempts: 0 }), counts, nowMs);
+  const jobStatus = finishedJobStatus(withResult(job, result), counts, nowMs);
   tx.update('service', { ...job, jobStatus });
 }
 
