@@ -36,11 +36,14 @@ export function updatedJobStatus(
   const isSame = [settings.schedule.name, settings.timezone.name, settings.drill.name].every(
     (label) => before?.annotations?.labels[label] === spec.annotations?.labels[label],
   );
+  const isDrillCut = runsInCopies(service) && !isDrill(spec) && !isBetweenRuns(service);
   const schedule = {
     ...(jobStatus?.schedule ?? JobSchedule.create()),
     // A forced run replaces `lastExecution`, so note here what only that says.
     decidedUntil: timestampOfMs(isSame ? decidedUntilMs(service) : nowMs),
     ...(!isSame && { recentSkips: [] }),
+    // The rest of the drill would run in production.
+    ...(isDrillCut && { finishedAt: timestampOfMs(nowMs) }),
   };
   if (runsNow) return { ...nextRun(jobStatus, nowMs), schedule: unfinished(schedule) };
   return { ...(jobStatus ?? JobStatus.create()), schedule };

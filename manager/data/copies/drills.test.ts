@@ -174,3 +174,12 @@ test('drill: no leader begins or ends it → overdue', () =>
     await site.pass(11 * minuteMs);
     assert.match(leader.problems.join(), /overdue/);
   }));
+
+test('drill: a command, or its label is removed amid a run → the job does not run in production', () =>
+  Leader.with(async (leader, shop) => {
+    const run = CreateOneOffTaskRequest.create({ serviceId: shop.service('shop_check').id });
+    await assert.rejects(shop.site.control.createOneOffTask(run, context), /only in a copy/);
+    await leader.runNow();
+    await shop.update('shop_check', { ...job, task: { forceUpdate: 1 } });
+    assert.deepEqual([isBetweenRuns(shop.service('shop_check')), shop.copies], [true, []]);
+  }));
