@@ -10,7 +10,7 @@ import type {
 import { refusal } from '../refusal.ts';
 import { shownOperation } from './backups.ts';
 
-function shown(status: StackCopyStatus): StackCopyStatus {
+export function shownCopy(status: StackCopyStatus): StackCopyStatus {
   return { ...status, operations: status.operations.map(shownOperation) };
 }
 
@@ -18,7 +18,9 @@ export function ownCopies(
   user: UserSpec,
   { copies }: ListStackCopiesResponse,
 ): ListStackCopiesResponse {
-  return { copies: copies.filter(({ copy }) => copy && coversStack(user, copy.stack)).map(shown) };
+  return {
+    copies: copies.filter(({ copy }) => copy && coversStack(user, copy.stack)).map(shownCopy),
+  };
 }
 
 /** A copy has the data and the secrets of its source, so no role but that of an admin is enough. */

@@ -72,6 +72,23 @@ test("operator of pr-* with copy-of:shop → copies only that, and reaches no ot
   assert.deepEqual((await otto.ok(`GET /secrets/${ID}`)).Spec.Labels, named('pr-1', 'key').Labels);
 });
 
+test('operator: a restore has failed → no answer says where the target is', async (t) => {
+  const site = await start(t);
+  const otto = await site.user('otto', 'operator', ['pr-*'], ['copy-of:shop']);
+  await otto.ok(`POST ${path('pr-1')}`, ofShop);
+  const error = 'backup target far: it does not answer (rest:https://backups.test/far)';
+  const failed = VolumeOperation.create({ id: 'op', phase: VolumeOperationPhase.FAILED, error });
+  await site.api.backend.store.update((tx) => putOperation(tx, failed));
+  await release(site, 'pr-1', [failed.id]);
+  assert.match(JSON.stringify(await site.post(path('pr-1'), ofShop)), /backups\.test/);
+  for (const [line, body] of [
+    ['GET /shoal/v1/copies'],
+    [`POST ${path('pr-1')}`, ofShop],
+    [`DELETE ${path('pr-1')}`],
+  ] as const)
+    assert.doesNotMatch(JSON.stringify(await otto.ok(line, body)), /backups\.test/, line);
+});
+
 test('users: * alone or inside a name, or copy-of without stacks → refused', async (t) => {
   const site = await start(t);
   for (const stack of ['*', 'p*r'])

@@ -7,8 +7,10 @@ import { printable } from '#lib/text/printable';
 import {
   AdvanceStackCopyRequest,
   CopyStackRequest,
+  type StackCopyStatus,
   AdvanceStackCopyRequestStep as Step,
 } from '#proto/gen/swarm';
+import { shownCopy } from '../../access/confine/copies.ts';
 import { invalidJson } from '../../convert/codec.ts';
 import { copyJson } from '../../convert/copies.ts';
 import { type Answer, json } from '../../http/answer.ts';
@@ -42,7 +44,13 @@ async function list({ backend }: RouteDeps, request: ApiRequest): Promise<Answer
   return json(copies.map(copyJson));
 }
 
-async function create({ backend, confinement }: RouteDeps, request: ApiRequest): Promise<Answer> {
+/** The error of a restore may say where its target is. */
+function answer({ confinement }: RouteDeps, status: StackCopyStatus): Answer {
+  return json(copyJson(confinement === undefined ? status : shownCopy(status)));
+}
+
+async function create(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  const { backend, confinement } = deps;
   const body = await readFields(request, ['Source', 'Expires', 'AllowEmpty', 'DryRun']);
   const query = CopyStackRequest.create({
     stack: request.param('name'),
@@ -53,7 +61,7 @@ async function create({ backend, confinement }: RouteDeps, request: ApiRequest):
   });
   const control = backend.swarm.control();
   try {
-    return json(copyJson(await control.copyStack(query, repositoryCallOptions(request))));
+    return answer(deps, await control.copyStack(query, repositoryCallOptions(request)));
   } catch (error) {
     if (confinement === undefined || !isShoalError(error)) throw error;
     // Only admins see where a target is.
@@ -64,14 +72,13 @@ async function create({ backend, confinement }: RouteDeps, request: ApiRequest):
 }
 
 async function send(
-  { backend }: RouteDeps,
+  deps: RouteDeps,
   request: ApiRequest,
   fields: Partial<AdvanceStackCopyRequest>,
 ): Promise<Answer> {
   const query = AdvanceStackCopyRequest.create({ stack: request.param('name'), ...fields });
-  return json(
-    copyJson(await backend.swarm.control().advanceStackCopy(query, callOptions(request))),
-  );
+  const control = deps.backend.swarm.control();
+  return answer(deps, await control.advanceStackCopy(query, callOptions(request)));
 }
 
 async function advance(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
