@@ -128,6 +128,14 @@ async function failB(world: World): Promise<void> {
 }
 
 describe('following a tag', () => {
+  test('the service is in a copy → the registry is not asked', async (t) => {
+    const world = await start(t);
+    await world.fixture.store.update((tx) => tx.update('service', { ...world.web, copyId: 'c' }));
+    const before = world.asked.length;
+    await world.after(11);
+    assert.equal(world.asked.length, before);
+  });
+
   test('a new digest → one update in the name of the follower; the same digest → no commit', async (t) => {
     const world = await start(t);
     const { store } = world.fixture;

@@ -59,8 +59,13 @@ function questionOf({ spec }: Service, { name, registry }: FollowPolicy): Questi
   return { name, registry, credentials, stack: stackOf(spec?.annotations) };
 }
 
+/** A copy of a stack keeps the label, and follows nothing. */
+function policyOf({ spec, copyId }: Service): FollowPolicy | undefined {
+  return copyId === '' ? followPolicyOf(spec) : undefined;
+}
+
 function subjectOf(view: ReadTx, service: Service): Subject | undefined {
-  const policy = service.copyId === '' ? followPolicyOf(service.spec) : undefined;
+  const policy = policyOf(service);
   return policy && { service, policy, revisions: listRevisions(view, service) };
 }
 
@@ -105,7 +110,7 @@ export class Follower extends ReconcileLoop {
 
   /** A new tag, period or login is checked soon, so that its user learns of a problem. */
   #track(service: Service): Tracked | undefined {
-    const policy = followPolicyOf(service.spec);
+    const policy = policyOf(service);
     if (policy === undefined) {
       if (service.follow !== undefined) this.#former.add(service.id);
       if (this.#tracked.delete(service.id) || service.follow !== undefined) this.wake();
