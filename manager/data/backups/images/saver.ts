@@ -2,7 +2,7 @@
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { imagesSeries } from '#lib/restic/tags';
 import type { Snapshot } from '#lib/restic/types';
-import { withEither } from '#lib/signal';
+import { abortable, withEither } from '#lib/signal';
 import { printable } from '#lib/text/printable';
 import type { LeaderLoopDeps } from '#manager/state/loop/leader-loop';
 import { isInRegistry } from '#manager/tasks/images/spare-plan';
@@ -72,7 +72,7 @@ export class ImageSaver {
     );
     if (this.#public.has(reference) || (known && isReliable(known, target))) return undefined;
     try {
-      const location = await this.#images.locate(reference);
+      const location = await abortable(this.#images.locate(reference), signal);
       const found = location.image;
       if (found === undefined && known !== undefined) return undefined;
       if (found === undefined && image.isBuilt)
