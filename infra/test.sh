@@ -148,12 +148,14 @@ run_parts() {
   local failed=0
   local consensus='simulator: raft, store and consensus under faults'
   local cluster='simulator: the whole cluster under faults'
+  local copies='simulator: copies of stacks'
   local combinations='simulator: combinations of settings'
   local readme='the README on a bare Debian' testing='hosts with Debian testing'
   if wants simulator; then
     start_part "$consensus" simulate --profile raft --profile store --profile consensus \
       "${CONSENSUS[@]}"
     start_part "$cluster" simulate --profile cluster "${CLUSTER[@]}" --no-shrink
+    start_part "$copies" simulate --profile cluster --focus copies --seeds 5 --no-shrink
     start_part "$combinations" simulate --profile combinations "${COMBINATIONS[@]}"
   fi
   checks_and_unit_tests
@@ -163,6 +165,7 @@ run_parts() {
   if wants simulator; then
     finish_part "$consensus" || failed=1
     finish_part "$cluster" || failed=1
+    finish_part "$copies" || failed=1
     finish_part "$combinations" || failed=1
   fi
   if [[ -n $IS_FULL ]] && wants debian-testing; then

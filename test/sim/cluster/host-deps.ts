@@ -2,6 +2,7 @@
 
 import type { NetworkInterfaceInfo } from 'node:os';
 import type { AlertNetwork } from '#lib/alerts/network';
+import { sleep } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
 import type { Repositories } from '#lib/restic/types';
 import type { EdgeDesired, EdgeProxy } from '#machine/edge/types';
@@ -12,6 +13,9 @@ import { memoryResolver } from '#machine/network/resolver/testing/memory-resolve
 import { emptyState, type SandboxState } from '#machine/network/sandbox/state';
 import { noMark } from '#machine/volumes/carried/decide';
 import { ModelCopier } from '#machine/volumes/copy/testing/model-copier';
+import type { DrillRunner } from '#manager/data/copies/drills';
+import { stackCopies } from '#model/copies/record';
+import { StackCopyPhase } from '#proto/gen/swarm';
 import type { SimProcess } from '../world/process.ts';
 import type { SimHost } from './host.ts';
 import { gatewayNamespace, tunnelEndOf, uplink } from './host-kernel.ts';
@@ -21,6 +25,7 @@ import { type Boundary, inProcess } from './in-process.ts';
 const kernelLatencyMs = 4;
 const proxyLatencyMs = 40;
 const resticLatencyMs = 300;
+const drillStepMs = 4_000;
 
 /** A watch reports only while its process is awake, and ends with it. */
 function watchOf({ kernel }: SimHost, process: SimProcess): Watch {
@@ -147,6 +152,21 @@ function receiverOf({ deps }: SimHost): AlertNetwork {
   };
 }
 
+/** Waits for the volumes of the copy as a client does. The job then passes or fails by chance. */
+function drillRunnerOf(host: SimHost, { clock }: SimProcess): DrillRunner {
+  return {
+    run: async ({ stack }, signal) => {
+      for (;;) {
+        await sleep(clock, host.random.fraction() * drillStepMs, signal);
+        const view = host.daemon?.manager?.store.view;
+        const phase = view && stackCopies.get(view, stack)?.phase;
+        if (phase === StackCopyPhase.RESTORING) continue;
+        return phase === StackCopyPhase.STARTING && host.random.integer(3) > 0 ? '' : 'it failed';
+      }
+    },
+  };
+}
+
 export function hostDeps(host: SimHost, process: SimProcess) {
   const { world, stacks, events } = host.deps;
   const before: Boundary['before'] = (what, args) => events.emit('effect', host, what, args);
@@ -165,6 +185,7 @@ export function hostDeps(host: SimHost, process: SimProcess) {
     transport: stacks.transport(host.address, process),
     openProbe: probesOf(host, process),
     alertNetwork: receiverOf(host),
+    drillRunner: drillRunnerOf(host, process),
     placeResolver: memoryResolver(host.names),
     runCommand: async () => ({ code: 0, stdout: '', stderr: '' }),
     startDetached: () => Promise.reject(new Error('a simulated host starts no programs')),

@@ -17,6 +17,12 @@ const kept = [
   [700_867, rollouts, 'a release is scaled up, and down again at once'],
   [800_116, rollouts, 'a container lacks a route that its node does not need just now'],
   [800_225, rollouts, 'a canary that scaling has added goes when the release is scaled down'],
+  [
+    9,
+    { focus: 'copies' },
+    'the first task of a copy cannot pull its image on the node of its data',
+  ],
+  [23, { focus: 'copies' }, 'the leader steps down while it asks a dead node for an image'],
 ] as const;
 
 const simulator = new Simulator(await bundleSimulator());

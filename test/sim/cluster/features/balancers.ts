@@ -6,7 +6,7 @@ import { seededRandom } from '#lib/random';
 import { resolve } from '#machine/network/resolver/answer';
 import type { ContainerRequest } from '#machine/runtime/types';
 import { heartbeatSettingMs } from '#model/cluster/heartbeat';
-import { type Node, NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
+import { type Node, NodeStatusState, type Service, type Task, TaskState } from '#proto/gen/swarm';
 import type { SimCluster } from '../cluster.ts';
 import type { Behaviour, Feature } from '../feature.ts';
 import type { SimHost } from '../host.ts';
@@ -257,7 +257,13 @@ function expectedOf(cluster: SimCluster): Expected {
 function namesOn({ view }: SimCluster, networkId: string, serving: readonly Guest[]): Name[] {
   const network = view.network.get(networkId)?.spec?.annotations?.name;
   const ipv4 = (addresses: string[]): string[] => addresses.filter((it) => !it.includes(':'));
-  return view.service.all().flatMap((service): Name[] => {
+  const services = view.service.all();
+  // In a copy of a stack, each service has the name of its source as an alias.
+  const hasAlias = ({ spec }: Service, alias: string): boolean =>
+    spec?.task?.networks.some((it) => it.target === networkId && it.aliases.includes(alias)) ===
+    true;
+  return services.flatMap((named): Name[] => {
+    const service = services.find((it) => hasAlias(it, nameOf(named))) ?? named;
     const tasks = serving
       .filter(({ task }) => task?.serviceId === service.id)
       .flatMap(({ places }) => places.filter((place) => place.networkId === networkId))
@@ -265,7 +271,7 @@ function namesOn({ view }: SimCluster, networkId: string, serving: readonly Gues
     const virtual = (service.endpoint?.virtualIps ?? [])
       .filter((each) => each.networkId === networkId)
       .map(({ addr }) => withoutPrefix(addr));
-    const name = `${nameOf(service)}.${network}`;
+    const name = `${nameOf(named)}.${network}`;
     return [
       [`tasks.${name}`, ipv4(tasks)],
       [name, ipv4(virtual.length > 0 ? virtual : tasks)],

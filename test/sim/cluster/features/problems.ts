@@ -170,6 +170,7 @@ function isStillTrue(cluster: SimCluster, { kind, serviceId, calmMs, since }: Pr
   const service = view.service.get(serviceId);
   if (service === undefined) return false;
   if (calmMs > awaitedCalmMsMax) return true;
+  if (kind === 'drill') return Boolean(service.jobStatus?.schedule?.drill?.error);
   if (kind === 'runs-skipped') {
     return service.jobStatus?.schedule?.skippedAt !== undefined || !isBetweenRuns(service);
   }

@@ -35,6 +35,21 @@ const [volumeName] = ledgerVolumes;
 /** How long a user waits for the ledger to run, or for the operation before to end. */
 const patienceMs = 5_000;
 
+/** All features share it, because a second target would make users choose. `tearDown` removes it. */
+export async function addBackupTarget(cluster: SimCluster, random: Random): Promise<void> {
+  if (backupTargets.get(cluster.view, targetName) !== undefined) return;
+  const annotations = Annotations.create({ name: secretName });
+  const secret = SecretSpec.create({ annotations, data: Buffer.from('a long password') });
+  await cluster.control(random, `create ${secretName}`, (control) =>
+    control.createSecret(CreateSecretRequest.create({ spec: secret })),
+  );
+  const url = 'rest:http://backups.example/ledger';
+  const spec = BackupTargetSpec.create({ name: targetName, url, passwordSecret: secretName });
+  await cluster.control(random, `create ${targetName}`, (control) =>
+    control.createBackupTarget({ spec }),
+  );
+}
+
 export class LedgerUser {
   readonly #cluster: SimCluster;
   readonly #ledger: Ledger;
@@ -48,19 +63,9 @@ export class LedgerUser {
   }
 
   async setUp(random: Random): Promise<void> {
-    const cluster = this.#cluster;
     this.#names = ledgerVolumes.slice(0, 1 + random.integer(2));
     this.#labels = random.integer(3) === 0 ? { [drainLabel]: 'move' } : {};
-    const annotations = Annotations.create({ name: secretName });
-    const secret = SecretSpec.create({ annotations, data: Buffer.from('a long password') });
-    await cluster.control(random, `create ${secretName}`, (control) =>
-      control.createSecret(CreateSecretRequest.create({ spec: secret })),
-    );
-    const url = 'rest:http://backups.example/ledger';
-    const spec = BackupTargetSpec.create({ name: targetName, url, passwordSecret: secretName });
-    await cluster.control(random, `create ${targetName}`, (control) =>
-      control.createBackupTarget({ spec }),
-    );
+    await addBackupTarget(this.#cluster, random);
     await this.deploy(random);
   }
 

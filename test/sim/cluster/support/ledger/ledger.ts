@@ -195,7 +195,7 @@ export class Ledger {
   #readBackups(): void {
     for (const { snapshots } of this.#cluster.storage.repositories.values()) {
       for (const { snapshot, entries } of snapshots) {
-        if (snapshot.volumeName === '' || this.#backups.has(snapshot.id)) continue;
+        if (!snapshot.volumeName.startsWith(ledgerName) || this.#backups.has(snapshot.id)) continue;
         const file = entries.find(({ path }) => path === '/rows');
         this.#backups.set(snapshot.id, file?.content?.toString() ?? '');
       }

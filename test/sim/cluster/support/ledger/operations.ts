@@ -17,7 +17,7 @@ export const drainLabel = 'shoal.volumes.drain';
 
 type Listener = (operation: VolumeOperation, before: VolumeOperation | undefined) => void;
 
-/** Calls `listener` when an operation has begun or changed, until the result is called. */
+/** Calls `listener` when an operation outside stacks has begun or changed, until the result is called. */
 export function onOperation(cluster: SimCluster, listener: Listener): () => void {
   const known = new Map<string, VolumeOperation>();
   return cluster.on('commit', ({ changes }, view) => {
@@ -27,7 +27,7 @@ export function onOperation(cluster: SimCluster, listener: Listener): () => void
     for (const operation of concerns ? volumeOperations.all(view) : []) {
       const before = known.get(operation.id);
       known.set(operation.id, operation);
-      if (before?.phase !== operation.phase) listener(operation, before);
+      if (operation.stack === '' && before?.phase !== operation.phase) listener(operation, before);
     }
   });
 }
