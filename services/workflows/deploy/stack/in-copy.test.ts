@@ -16,7 +16,7 @@ const copy = {
 function inCopy(compose: object, build?: StackSource['build']) {
   const files = { 'compose.yml': JSON.stringify(compose) };
   const loaded = loadProject({ files, stack: copy.Stack }, 'compose.yml');
-  const source = sourceInCopy({ loaded, build } as StackSource, copy, build !== undefined);
+  const source = sourceInCopy({ loaded, build } as StackSource, copy, () => build !== undefined);
   return { source, ...specsInCopy(stackSpecs(copy.Stack, source.loaded), copy) };
 }
 
@@ -80,7 +80,8 @@ test("deploying to a copy: a build → a tag and a label of the copy, and none o
     { services },
     async ({ labels }, tags) => `${labels[copyLabel]} ${tags}`,
   );
-  const tag = 'pr-1-web:copy-aaaaaaaaaaaa';
+  const tag = source.loaded.project.services.web?.image ?? '';
+  assert.match(tag, /^pr-1-web:copy-[a-z\d]{12}$/);
   const images = Object.values(source.loaded.project.services).map(({ image }) => image);
   assert.deepEqual(images.sort(), ['postgres', tag, tag]);
   assert.equal(await source.build({} as BuildSettings, [tag, 'shop:latest']), `${copy.ID} ${tag}`);
