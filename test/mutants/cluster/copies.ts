@@ -1,12 +1,15 @@
-/** Bugs that let a copy of a stack remove or write what belongs to another stack. */
+/** Bugs in copies of stacks and in drills. */
 import type { Mutant } from '../mutant.ts';
 
 const by = 'cluster';
-const needs = ['copies', 'deploy in or beside a copy'];
 
 export const mutants: readonly Mutant[] = [
   {
-    ...{ by, needs, path: 'manager/data/copies/removal.ts' },
+    ...{
+      by,
+      needs: ['copies', 'deploy in or beside a copy'],
+      path: 'manager/data/copies/removal.ts',
+    },
     name: 'a copy of a stack is removed by the prefix of its names',
     search: '.filter((object) => object.copyId === copyId)',
     replace: '.filter(({ spec }) => spec?.annotations?.name.startsWith(stack))',
@@ -19,9 +22,9 @@ export const mutants: readonly Mutant[] = [
     ],
   },
   {
-    ...{ by, needs, path: 'machine/containers/mounts.ts' },
-    name: 'a node mounts a volume whichever copy of a stack owns it',
-    search: '  requireOwner(mount, volume, copyId);\n',
-    replace: '',
+    ...{ by, needs: ['copies', 'run a drill'], path: 'manager/data/copies/drills.ts' },
+    name: 'a drill begins before the copy of the last one is gone',
+    search: 'job === undefined || earlier.length > 0',
+    replace: 'job === undefined',
   },
 ];
