@@ -7,7 +7,7 @@ import type { TestContext } from 'node:test';
 import { EdgeLab } from '../edge/edge-lab.ts';
 import { mustRun } from '../support/command.ts';
 import type { TaskJson } from '../support/lab.ts';
-import { assertDefaultRuntime } from '../support/runtimes.ts';
+import { assertDefaultRuntimes } from '../support/runtimes.ts';
 import { waitFor } from '../support/wait.ts';
 
 /** A client hangs if it has neither an answer nor an error after this time. */
@@ -43,9 +43,7 @@ export class AppsLab extends EdgeLab {
   /** Fails unless each node has run the story's containers with the runtime that it should choose. */
   override async down(): Promise<void> {
     try {
-      for (const { host, state } of await this.status()) {
-        if (state === 'running') await assertDefaultRuntime(this, host, this.formerRuntime);
-      }
+      await assertDefaultRuntimes(this, this.formerRuntime);
     } finally {
       await super.down();
     }

@@ -35,3 +35,10 @@ export async function assertDefaultRuntime(lab: Lab, host: string, former = ''):
     host,
   );
 }
+
+/** Asserts the default runtime on each host whose daemon runs. */
+export async function assertDefaultRuntimes(lab: Lab, former = ''): Promise<void> {
+  for (const { host, state } of await lab.status()) {
+    if (state === 'running') await assertDefaultRuntime(lab, host, former);
+  }
+}

@@ -10,6 +10,7 @@ import { mustRun } from '../../support/command.ts';
 import { buildImages } from '../../support/images.ts';
 import { Lab } from '../../support/lab.ts';
 import { commandIn, commandsIn, mustType, scriptsOf, type } from '../../support/manual.ts';
+import { assertDefaultRuntimes } from '../../support/runtimes.ts';
 import { waitFor } from '../../support/wait.ts';
 import { deadlineMs, password } from '../lab.ts';
 
@@ -204,7 +205,7 @@ before(async () => {
   await deploy();
   await sh('m1', 'shoal backup run');
 });
-after(() => lab.down());
+after(() => assertDefaultRuntimes(lab).finally(() => lab.down()));
 
 describe('a manager is lost with its disk', () => {
   let LOST_ID = '';

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { mustRun } from '../../support/command.ts';
 import { Lab } from '../../support/lab.ts';
+import { assertDefaultRuntimes } from '../../support/runtimes.ts';
 import { waitFor } from '../../support/wait.ts';
 import { deadlineMs, password } from '../lab.ts';
 
@@ -84,7 +85,7 @@ describe('the node of a database joins again', () => {
     await sql(`create table if not exists orders as select 'first' as item`);
     await lab.mustShoal('m1', 'node update --label-add tier=db m2');
   });
-  after(() => lab.down());
+  after(() => assertDefaultRuntimes(lab).finally(() => lab.down()));
 
   test('its Raft log is lost → the page brings it back, with its label and its data', async () => {
     const oldId = await idOfMachine();

@@ -7,6 +7,7 @@ import { mustRun } from '../../support/command.ts';
 import { buildImages } from '../../support/images.ts';
 import { Lab, registryFlags } from '../../support/lab.ts';
 import { scriptsOf } from '../../support/manual.ts';
+import { assertDefaultRuntimes } from '../../support/runtimes.ts';
 import { waitFor } from '../../support/wait.ts';
 import { Laptop } from '../clients/laptop.ts';
 
@@ -133,7 +134,7 @@ describe('deploy from your machine or a pipeline', () => {
   });
   after(async () => {
     for (const machine of [laptop, runner]) machine.remove();
-    await lab.down();
+    await assertDefaultRuntimes(lab).finally(() => lab.down());
   });
 
   for (const [tools, machine] of [
