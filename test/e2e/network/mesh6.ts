@@ -5,6 +5,8 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { slowRuntimeCode } from '#model/service/runtimes';
+import type { InfoJson } from '#services/shared/api-types/node';
 import { joinSwarm } from '../membership/swarm.ts';
 import { bareLab as lab, leaveAll } from '../support/bare-lab.ts';
 import { long } from '../support/long.ts';
@@ -166,8 +168,9 @@ export function meshByIPv6(): void {
       readonly Status: { readonly Message?: string };
     }
     const { Description, Status } = await lab.get<NodeView>('m1', '/nodes/w1');
-    const { Warnings = [] } = await lab.get<{ Warnings?: readonly string[] }>('w1', '/info');
-    const lacks = Warnings.filter((warning) => !warning.includes('more slowly with runc'));
+    const { Warnings, ShoalWarnings } = await lab.get<InfoJson>('w1', '/info');
+    const slowRuntime = ShoalWarnings.find(({ Code }) => Code === slowRuntimeCode);
+    const lacks = (Warnings ?? []).filter((warning) => warning !== slowRuntime?.Message);
     for (const warning of lacks) assert.ok(Description.Lacks?.includes(warning), warning);
     assert.equal(Status.Message, Description.Lacks?.join('; '));
     const { stdout } = await lab.shoal('m1', 'node', 'ls');
