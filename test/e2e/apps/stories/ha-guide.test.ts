@@ -44,6 +44,10 @@ async function giveRolesToFirst(): Promise<void> {
   });
   await movePrimary(lab, 'm1');
   await lab.floating.moveTo('m1');
+  // The page must also hold in the worst case, in which the dump is lost with the machine.
+  if ((await lab.placeOf('shop_dump')).host === 'm1') return;
+  await lab.cli('volume move shop_dump --to m1');
+  await lab.cli('backup run shop_dump');
 }
 
 async function failOver(): Promise<void> {
@@ -66,6 +70,6 @@ test('its file and commands → the output that it shows', async () => {
     'create a backup target': () => lab.createBackupTarget(),
     '`m1` has the primary': giveRolesToFirst,
     'Switch `m1` off': failOver,
-    'Switch `m1` on again': () => lab.lab('power-on', 'm1'),
+    'Switch `m1` on again': () => lab.powerOn('m1'),
   });
 });
