@@ -215,7 +215,11 @@ export class ContainerdRuntime implements Runtime {
       originOf,
       emit: (event: RuntimeEvent) => this.emit(event),
     };
-    const bundles = deps.daemon && join(deps.daemon.paths.bundles, namespace);
+    const bundles = deps.daemon && {
+      bundles: join(deps.daemon.paths.bundles, namespace),
+      address: deps.socketPath,
+      namespace,
+    };
     const places = { snapshotter, cgroupParent, execRoot, bundles };
     this.#containers = new ContainerdContainers(places, containersDeps, signal);
     this.containers = this.#containers;

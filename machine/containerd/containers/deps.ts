@@ -13,6 +13,7 @@ import type { ContainerEvent } from '../../runtime/types.ts';
 import type { NodeRuntimes } from '../runtimes/node-runtimes.ts';
 import type { ShimExits } from '../shims/shim-exits.ts';
 import type { ShimGroups } from '../shims/shim-groups.ts';
+import type { BundlePlaces } from '../shims/stray-bundles.ts';
 import type { CgroupMounts } from './cgroup.ts';
 import type { ImageMounts } from './image-mounts.ts';
 import type { ImageUsers } from './users.ts';
@@ -24,7 +25,7 @@ export interface ContainersOptions {
   /** In memory. For the output and pipes of processes, and for mount points. */
   readonly execRoot: string;
   /** Where the private containerd keeps the bundles of tasks; undefined for another containerd. */
-  readonly bundles: string | undefined;
+  readonly bundles: BundlePlaces | undefined;
 }
 
 export interface ContainersDeps extends Omit<LoadDeps, 'snapshotter'> {

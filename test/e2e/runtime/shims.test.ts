@@ -15,7 +15,7 @@ import { after, afterEach, before, describe, it } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { identify, parentOf } from '#lib/process-identity';
 import type { ContainerdRuntime } from '#machine/containerd/containerd';
-import { findShimProcesses } from '#machine/containerd/shims/find-shims';
+import { findShimProcesses, findShims } from '#machine/containerd/shims/find-shims';
 import { callTtrpc } from '#machine/containerd/shims/ttrpc';
 import { plainExecRequest } from '#machine/oci/exec-process';
 import { ownId, readLogs, requestOf } from '#machine/runtime/testing/runtime-suite';
@@ -191,13 +191,16 @@ async function lostShim(): Promise<void> {
 async function leftBundles(): Promise<void> {
   const { id, shim } = await start('shop.a.1');
   const bundle = readlinkSync(`/proc/${shim}/cwd`);
+  const { socketPath = '' } = (await findShims(runtime.daemon?.paths.socket ?? ''))[0] ?? {};
   await runtime.containers.stop(id, 60_000);
   await until('containerd has removed the bundle', () => readdirSync(dirname(bundle)).length === 0);
+  await until('the shim has ended', () => identify(shim) === undefined);
+  writeFileSync(socketPath, '');
   for (const name of [id, `.${id}`]) {
     mkdirSync(join(dirname(bundle), name, 'rootfs', 'etc'), { recursive: true });
   }
   await runtime.containers.remove(id);
-  assert.deepEqual(readdirSync(dirname(bundle)), []);
+  assert.deepEqual([readdirSync(dirname(bundle)), existsSync(socketPath)], [[], false]);
 }
 
 async function restartBesideHangingShim(): Promise<void> {
@@ -244,7 +247,10 @@ describe('shared shims', { skip: skipReason() ?? false }, () => {
   it('a shim is killed → its group ends, and the service keeps replicas', killedShim);
   it('containerd has lost a shim → the next daemon ends it, and no other', lostShim);
   it('a shim hangs → the next daemon starts without its answers', restartBesideHangingShim);
-  it('containerd has left parts of a bundle → they go with the container', leftBundles);
+  it(
+    'containerd has left parts of a bundle, and a socket → they go with the container',
+    leftBundles,
+  );
   it('creations hang → other tasks start, and answer their checks', hangingCreations);
   it(
     'containerd is killed and upgraded → containers run on, and exit codes are kept',
