@@ -159,6 +159,6 @@ function scheduleFrom(nowMs: number): JobSchedule {
 }
 
 function unfinished(schedule: JobSchedule): JobSchedule {
-  const drill = schedule.drill && { ...schedule.drill, attempts: 0 };
+  const drill = schedule.drill && { ...schedule.drill, attempts: 0, stack: '' };
   return { ...schedule, drill, finishedAt: undefined, completedTasks: 0, failedTasks: 0 };
 }

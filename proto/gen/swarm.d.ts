@@ -1211,6 +1211,8 @@ export interface DrillStatus {
   readonly dataAgeMs: number;
   /** Why the drill needs attention. */
   readonly warning: string;
+  /** The name of the copy, while the drill runs. */
+  readonly copy: string;
 }
 export declare const DrillStatus: MessageType<DrillStatus>;
 export declare function createDrillStatus(init?: Partial<DrillStatus>): DrillStatus;
@@ -5499,6 +5501,8 @@ export interface DrillResult {
   readonly dataAgeMs: number;
   /** How many leaders have begun the current one. */
   readonly attempts: number;
+  /** The copy of the current one. Empty while it waits for another drill. */
+  readonly stack: string;
 }
 export declare const DrillResult: MessageType<DrillResult>;
 export declare function createDrillResult(init?: Partial<DrillResult>): DrillResult;

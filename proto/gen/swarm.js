@@ -2425,7 +2425,7 @@ export function readGetBackupResponse(r, end) {
 export const GetBackupResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetBackupResponse', createGetBackupResponse, writeGetBackupResponse, readGetBackupResponse);
 
 export function createDrillStatus(init) {
-  return { serviceName: '', stack: '', schedule: '', nextAt: undefined, passedAt: undefined, restoreMs: 0, dataAgeMs: 0, warning: '', ...init };
+  return { serviceName: '', stack: '', schedule: '', nextAt: undefined, passedAt: undefined, restoreMs: 0, dataAgeMs: 0, warning: '', copy: '', ...init };
 }
 export function writeDrillStatus(m, w) {
   if (m.serviceName !== '') w.uint32(10).string(m.serviceName);
@@ -2436,6 +2436,7 @@ export function writeDrillStatus(m, w) {
   if (m.restoreMs !== 0) writeUint64(w.uint32(48), m.restoreMs);
   if (m.dataAgeMs !== 0) writeUint64(w.uint32(56), m.dataAgeMs);
   if (m.warning !== '') w.uint32(66).string(m.warning);
+  if (m.copy !== '') w.uint32(74).string(m.copy);
   return w;
 }
 export function readDrillStatus(r, end) {
@@ -2473,6 +2474,10 @@ export function readDrillStatus(r, end) {
       }
       case 8: {
         m.warning = r.string();
+        break;
+      }
+      case 9: {
+        m.copy = r.string();
         break;
       }
       default:
@@ -15242,13 +15247,14 @@ export function readJobSchedule(r, end) {
 export const JobSchedule = /* @__PURE__ */ messageType('docker.swarmkit.v1.JobSchedule', createJobSchedule, writeJobSchedule, readJobSchedule);
 
 export function createDrillResult(init) {
-  return { error: '', restoreMs: 0, dataAgeMs: 0, attempts: 0, ...init };
+  return { error: '', restoreMs: 0, dataAgeMs: 0, attempts: 0, stack: '', ...init };
 }
 export function writeDrillResult(m, w) {
   if (m.error !== '') w.uint32(10).string(m.error);
   if (m.restoreMs !== 0) writeUint64(w.uint32(16), m.restoreMs);
   if (m.dataAgeMs !== 0) writeUint64(w.uint32(24), m.dataAgeMs);
   if (m.attempts !== 0) w.uint32(32).uint32(m.attempts);
+  if (m.stack !== '') w.uint32(42).string(m.stack);
   return w;
 }
 export function readDrillResult(r, end) {
@@ -15270,6 +15276,10 @@ export function readDrillResult(r, end) {
       }
       case 4: {
         m.attempts = r.uint32();
+        break;
+      }
+      case 5: {
+        m.stack = r.string();
         break;
       }
       default:

@@ -60,6 +60,8 @@ function merge(base: unknown, addition: unknown): unknown {
 /** Edits a YAML file as a reader would: mappings gain keys, and other values are replaced. */
 export function withAddition(file: string, addition: string): string {
   const base = parse(file, { merge: true });
-  const anchor = /^(?!.*&app).*\*app/s.test(addition) ? `x-app: &app ${JSON.stringify(base['x-app'])}\n` : '';
+  const anchor = /^(?!.*&app).*\*app/s.test(addition)
+    ? `x-app: &app ${JSON.stringify(base['x-app'])}\n`
+    : '';
   return stringify(merge(base, parse(anchor + addition, { merge: true })));
 }

@@ -1,6 +1,5 @@
 /** Plans a copy of a stack, creates its objects and begins its restores. */
 
-import { carriedPathLabel } from '#model/files/carried';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import { ignoreRejection } from '#lib/signal';
@@ -24,6 +23,7 @@ import { validateServiceSpec } from '#model/checks/service';
 import type { Copying } from '#model/copies/names';
 import { isBeingRemoved, removalRefusal, stackCopies } from '#model/copies/record';
 import { routesOf } from '#model/edge/routes';
+import { carriedPathLabel } from '#model/files/carried';
 import { putOperation } from '#model/volumes/operations';
 import { type CopyStackRequest, StackCopyPhase as Phase, StackCopy } from '#proto/gen/swarm';
 import { requireKeeper } from '../backups/keeper.ts';

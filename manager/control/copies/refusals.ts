@@ -5,6 +5,7 @@ import { shortId } from '#lib/restic/problems';
 import { copiesMax, lifetimeMsMax } from '#manager/data/copies/limits';
 import { volumesText } from '#manager/data/volumes/nodes';
 import { storedDeployments } from '#manager/state/history/records';
+import { mayHaveData } from '#manager/state/places/places';
 import { allRecords } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
 import { stackOf } from '#model/access/roles';
@@ -37,22 +38,30 @@ export function validateRequest({ stack, lifetimeMs }: CopyStackRequest): void {
 /** What has the name, or a name that the copy might need. It would be mistaken for the copy's. */
 function holderOf(view: ReadTx, stack: string): string | undefined {
   const fits = (name = ''): boolean => name.toLowerCase().startsWith(`${stack.toLowerCase()}_`);
-  for (const table of ['service', 'network', 'secret', 'config'] as const) {
-    const found = view[table]
-      .all()
-      .find(({ spec }) => stackOf(spec?.annotations) === stack || fits(spec?.annotations?.name));
-    if (found !== undefined) return `${table} ${found.spec?.annotations?.name} exists`;
-  }
   for (const node of view.node.all()) {
     const volume = node.description?.volumes.find(({ name }) => fits(name));
     const state = isLost(node) ? ', which is down,' : '';
     if (volume !== undefined) return `node ${hostnameOf(node)}${state} has a volume ${volume.name}`;
   }
+  for (const table of ['service', 'network', 'secret', 'config'] as const) {
+    const found = view[table]
+      .all()
+      .find(({ spec }) => stackOf(spec?.annotations) === stack || fits(spec?.annotations?.name));
+    const isLeftOver =
+      found?.copyId && !stackCopies.all(view).some(({ id }) => id === found.copyId);
+    if (isLeftOver) return 'a node that is down still has tasks of a removed copy';
+    if (found !== undefined) return `${table} ${found.spec?.annotations?.name} exists`;
+  }
   const hasPast =
     storedDeployments(view, stack).length > 0 ||
     followedStacks.get(view, stack) !== undefined ||
-    allRecords(view).some(({ serviceName }) => fits(serviceName));
-  return hasPast ? `an ordinary stack has had the name ${stack}` : undefined;
+    allRecords(view).some(
+      ({ serviceName, places }) =>
+        fits(serviceName) && places.some((place) => mayHaveData(place, (id) => view.node.get(id))),
+    );
+  return hasPast
+    ? `the swarm remembers data or deployments of an ordinary stack ${stack}`
+    : undefined;
 }
 
 /** Call it again in the transaction that stores the record. */

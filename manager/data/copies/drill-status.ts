@@ -38,6 +38,7 @@ export function drillStatuses(view: ReadTx, nowMs: number): DrillStatus[] {
         passedAt: succeededAt,
         restoreMs: drill?.restoreMs ?? 0,
         dataAgeMs: drill?.dataAgeMs ?? 0,
+        copy: drill?.stack ?? '',
         warning: drillWarning(job, nowMs),
       });
     });

@@ -92,7 +92,7 @@ function measuresOf({ createdAt, readyAt, volumes }: StackCopy): Partial<DrillRe
 function finish(tx: WriteTx, job: Service, result: Partial<DrillResult>, nowMs: number): void {
   const failedTasks = result.error ? 1 : 0;
   const counts = { completedTasks: 1 - failedTasks, failedTasks };
-  const jobStatus = finishedJobStatus(withResult(job, result), counts, nowMs);
+  const jobStatus = finishedJobStatus(withResult(job, { ...result, stack: '' }), counts, nowMs);
   tx.update('service', { ...job, jobStatus });
 }
 
@@ -147,22 +147,23 @@ export class Drills extends ReconcileLoop {
       .sort((a, b) => dueMs(a) - dueMs(b));
     if (job === undefined || earlier.length > 0) return undefined;
     const attempts = (job.jobStatus?.schedule?.drill?.attempts ?? 0) + 1;
+    // A node that is down may still have a volume of the last drill.
+    const stack = `drill-${newId(this.#deps.random).slice(0, nameIdChars)}`;
     if (attempts <= drillAttemptsMax)
-      return tx.update('service', { ...job, jobStatus: withResult(job, { attempts }) });
+      return tx.update('service', { ...job, jobStatus: withResult(job, { attempts, stack }) });
     const error = `the leader changed during each of ${drillAttemptsMax} attempts`;
     finish(tx, job, { error }, this.#deps.clock.now());
     return undefined;
   }
 
   #begin(job: Service): void {
-    const { clock, random, log } = this.#deps;
+    const { clock, log } = this.#deps;
     const abort = new AbortController();
     const late = `it was stopped after ${drillMsMax / 3_600_000} hours`;
     const timer = clock.schedule(drillMsMax, () =>
       abort.abort(new ShoalError('deadline_exceeded', late)),
     );
-    // A node that is down may still have a volume of the last drill.
-    const stack = `drill-${newId(random).slice(0, nameIdChars)}`;
+    const stack = job.jobStatus?.schedule?.drill?.stack ?? '';
     const run: Run = { job, stack, abort, timer, ended: Promise.resolve() };
     log.info('a drill begins', { job: job.spec?.annotations?.name, stack });
     run.ended = this.#carryOut(run).then((error) => {

@@ -62,8 +62,10 @@ function tieToVolumes(tx: WriteTx, { volumes }: StackCopy, service: Service): vo
     for (const replica of length === undefined ? [toNodeId] : slots) {
       const record = storedRecord(tx, { serviceName, replica });
       const task = nextTaskOf(service, record);
+      // An earlier stack of this name may have had the volume.
+      const kept = record.places.filter(({ name }) => name !== toName);
       if (namesOn(task, nodeBoundSources(task.spec), node).includes(toName))
-        putRecord(tx, { ...record, places: [...record.places, placeOn(node, toName)] });
+        putRecord(tx, { ...record, places: [...kept, placeOn(node, toName)] });
     }
   }
 }

@@ -61,7 +61,7 @@ test('copy: what leads out of the stack → left out, with a note', () =>
     );
     assert.deepEqual(hosts, ['shop.test']);
     assert.deepEqual(notes, [
-      'pr-1_web runs without the labels for other proxies, the bind mount of /etc/localtime.',
+      'pr-1_web runs without its published ports, its routes, the labels for other proxies, the bind mount of /etc/localtime.',
     ]);
   }));
 

@@ -147,6 +147,8 @@ class Copier {
       throw new ShoalError('failed_precondition', `service ${annotations?.name} has no container`);
     }
     const left = [
+      ...(endpoint?.ports.length ? ['its published ports'] : []),
+      ...(annotations?.labels[settings.route.name] ? ['its routes'] : []),
       ...openingsText(annotations?.labels, container.labels),
       ...container.mounts
         .filter(({ type }) => !closedMountTypes.includes(type))
@@ -227,6 +229,11 @@ class Copier {
           annotations: Annotations.create({ name, labels }),
           driverConfig: spec.driverConfig && { ...spec.driverConfig, options },
           ipam: undefined,
+          // The files say nothing about an external network, so a deployment expects the defaults.
+          ...(stackOf(spec.annotations) !== this.#copy.source && {
+            attachable: false,
+            internal: false,
+          }),
         },
       });
     });

@@ -13,6 +13,7 @@ import type { Builds } from '#machine/builds/builds';
 import type { NodeDisk } from '#machine/conditions/disk-watch';
 import type { ImageStore } from '#machine/images/image-store';
 import type { Containers } from '#machine/runtime/types';
+import { isImageOfCopy } from '#model/copies/names';
 import type { ImageNames } from '#proto/gen/shoal';
 import type { Task } from '#proto/gen/swarm';
 import { shortImageName } from '#services/daemon/api/convert/image';
@@ -24,7 +25,7 @@ import { candidatesOf, excessBytes, idleMsMin, type Sweep, sweeps, usedPercent }
 export const checkPeriodMs = 15_000;
 /** On a disk that stays above the threshold, each round lists all images and asks the leader. */
 export const retryPeriodMs = 60_000;
-/** How often a node looks for superseded builds. */
+/** How often a node looks for superseded builds. While it has one for a copy, it looks each minute. */
 const sweepPeriodMs = 10 * 60_000;
 /** After a new build it looks in each round, until the rollout has freed an older one. */
 const rolloutMs = 2 * 60_000;
@@ -90,6 +91,8 @@ export class AutoPrune extends ReconcileLoop {
       this.#sweepAtMs = nowMs + sweepPeriodMs;
       await this.#step('builds', signal, async () => {
         await this.#remove(sweeps.superseded, 'no recent deployment needs it', signal);
+        if ((await this.#deps.images.list()).some(({ name }) => isImageOfCopy(name)))
+          this.#sweepAtMs = nowMs + retryPeriodMs;
         return true;
       });
     }

@@ -3,6 +3,7 @@
  * leader stores how far that is, so a repeated command goes on.
  */
 
+import { Exit } from '#lib/process/exit';
 import { isRefusedAs } from '#model/reasons/refusals';
 import type { CopyJson } from '#services/shared/api-types/copies';
 import { path } from '#services/shared/client/api';
@@ -32,10 +33,24 @@ const copyPath = (stack: string): string => path`/shoal/v1/stacks/${stack}/copy`
 async function reread(context: WorkflowContext, { Stack, ID }: Pick<CopyJson, 'Stack' | 'ID'>) {
   const [copy] = await readCopies(patient(context, {}).client(), Stack);
   if (copy?.ID === ID && copy.Phase !== 'removing') return copy;
-  throw new Error(`the copy ${Stack} was removed before it was ready`);
+  throw new Error(`the copy ${Stack} was removed`);
 }
 
-/** Waits while the copy has one of these phases. The managers end each of them in any case. */
+/** If the copy is removed during the work, the error says that instead of which service is missing. */
+export async function unlessRemoved(
+  context: WorkflowContext,
+  copy: CopyJson,
+  work: () => Promise<unknown>,
+): Promise<void> {
+  try {
+    await work();
+  } catch (error) {
+    if (!(error instanceof Exit)) await reread(context, copy);
+    throw error;
+  }
+}
+
+/** Waits while the copy has this phase. The managers end it in any case. */
 function afterPhase(context: WorkflowContext, begun: CopyJson, phase: CopyJson['Phase']) {
   return until<CopyJson>(context, { limitMs: Infinity, pace: 'urgent' }, async () => {
     const copy = await reread(context, begun);
@@ -67,8 +82,12 @@ export async function finishCopy(
     return writeOnce(() => client.post<CopyJson>(`${copyPath(Stack)}/steps`, { body }));
   };
   const copy = await awaitVolumes(context, begun);
-  await loadDumps(context, flags, copy, { step, read: () => reread(context, begun) });
-  await awaitSteady(context, flags, { Stack, StartedAt, Volumes: [] });
+  // What later deployments have made of its services is their matter.
+  if (copy.Phase === 'ready') return copy;
+  await unlessRemoved(context, copy, async () => {
+    await loadDumps(context, flags, copy, { step, read: () => reread(context, begun) });
+    await awaitSteady(context, flags, { Stack, StartedAt, Volumes: [] });
+  });
   return step('finish');
 }
 

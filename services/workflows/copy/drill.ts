@@ -9,7 +9,7 @@ import { errorText } from '#services/workflows/deploy/history/run';
 import { forceRun } from '#services/workflows/deploy/service/send';
 import { readCopies } from '#services/workflows/deploy/stack/copies';
 import { waitFor } from '#services/workflows/deploy/wait/wait';
-import { finishCopy } from './copy.ts';
+import { finishCopy, unlessRemoved } from './copy.ts';
 
 /** For the services to start, and again for the job. A restore and a load may take longer. */
 const waitMsMax = 3_600_000;
@@ -38,12 +38,14 @@ export async function drill(plain: WorkflowContext, stack: string, job: string):
   };
   try {
     const [copy] = await readCopies(plain.client(), stack);
-    if (copy === undefined) return `its copy ${stack} was removed`;
+    if (copy === undefined) return `the copy ${stack} was removed`;
     await finishCopy(context, copy, { waitMsMax });
     quoted = '';
-    const service = await plain.client().get<ServiceJson>(path`/services/${job}`);
-    await forceRun(context, service);
-    await waitFor(context, [{ id: service.ID, name: job, startsRun: true }], { waitMsMax });
+    await unlessRemoved(context, copy, async () => {
+      const service = await plain.client().get<ServiceJson>(path`/services/${job}`);
+      await forceRun(context, service);
+      await waitFor(context, [{ id: service.ID, name: job, startsRun: true }], { waitMsMax });
+    });
     return '';
   } catch (error) {
     const output = quoted.trim().replaceAll(/\s*\n\s*/g, ' | ');

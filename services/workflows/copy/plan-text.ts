@@ -34,5 +34,5 @@ export function resultText(copy: CopyJson): string {
   const oldest = oldestData(copy.Volumes, Date.parse(copy.CreatedAt));
   const data =
     oldest === undefined ? 'No volume was restored' : `Its oldest data was ${oldest.age} old`;
-  return `${Stack} runs as a closed copy of ${Source} until ${ExpiresAt.slice(0, 19)}Z. ${data}.\n`;
+  return `${Stack} is a closed copy of ${Source} until ${ExpiresAt.slice(0, 19)}Z. ${data}.\n`;
 }

@@ -1,6 +1,7 @@
 /**
  * `npm run bench -- rebuild`: `cluster restore` of a stack with a built image and a large volume, until
- * its service runs, and then `stack copy` of it. The peer is `restic restore` of that volume from the same repository, and a sync.
+ * its service runs, and then `stack copy` of it. The peer is `restic restore` of that volume
+ * from the same repository, and a sync.
  */
 import { spawnSync } from 'node:child_process';
 import { randomFillSync } from 'node:crypto';
@@ -44,7 +45,12 @@ function metricsOf([small, large, image]: readonly Size[]): Metric[] {
       unit: 's',
     },
     { id: 'fixed', what: `  with ${text(small)}`, unit: 's' },
-    { id: 'copy', what: `copy with ${text(large)}, until it runs`, unit: 's', goal: ratioAtMost(1.5) },
+    {
+      id: 'copy',
+      what: `copy with ${text(large)}, until it runs`,
+      unit: 's',
+      goal: ratioAtMost(1.5),
+    },
     { id: 'copied', what: '  until the command ends', unit: 's' },
     { id: 'small', what: `peak memory of the daemon, ${text(small)}`, unit: 'MB' },
     { id: 'large', what: `  more with ${text(large)}`, unit: 'MB', goal },

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import type { BackupStatusJson } from '#services/shared/api-types/backups';
+import type { BackupStatusJson, DrillJson } from '#services/shared/api-types/backups';
 import type { CopyJson } from '#services/shared/api-types/copies';
 import { switchAddress } from '../edge/edge-lab.ts';
 import { long } from '../support/long.ts';
@@ -59,7 +59,10 @@ async function reached(stack: string, targets: readonly string[]): Promise<strin
 async function assertClosed(stack: string): Promise<void> {
   const format = '{{range.Endpoint.VirtualIPs}}{{println.Addr}}{{end}}';
   const addresses = await shoal(`service inspect --format ${format} notes_db`);
-  const own = [...(addresses.match(/^10\.[\d.]+/gm) ?? []), `${(await lab.status())[0]?.address}:8041`];
+  const own = [
+    ...(addresses.match(/^10\.[\d.]+/gm) ?? []),
+    `${(await lab.status())[0]?.address}:8041`,
+  ];
   const targets = [mail, ...own.map((address) => `http://${address}/later`)].sort();
   assert.deepEqual(await reached('notes', targets), targets);
   assert.deepEqual(await reached(stack, targets), []);
@@ -105,10 +108,10 @@ function awaitNoCopies(): Promise<unknown> {
   });
 }
 
-async function drill(): Promise<BackupStatusJson['Drills'][number]> {
+async function drill(): Promise<DrillJson> {
   await checkout.shoal('service run-now notes_drill');
   const { Drills } = await lab.get<BackupStatusJson>('m1', '/shoal/v1/backups/status');
-  return Drills[0] ?? assert.fail('the status has no drill');
+  return Drills?.[0] ?? assert.fail('the status has no drill');
 }
 
 export function copyTests(): void {
@@ -159,7 +162,7 @@ export function copyTests(): void {
     await shoal('backup run notes_data');
     await inTask('notes', 'echo later >/data/later');
     const [task] = await lab.awaitRunning('m1', 'notes_db', 1);
-    assert.match(await shoal('stack copy notes pr-1'), /pr-1 runs as a closed copy of notes/);
+    assert.match(await shoal('stack copy notes pr-1'), /pr-1 is a closed copy of notes/);
     const script = 'ls /data; cat /www/page /run/secrets/key; wget -qO- notes_db/rows';
     assert.equal(await inTask('pr-1', script), 'rows\npage-1secret-1saved\n');
     assert.notEqual(await nodeOf('pr-1_db'), await nodeOf('notes_db'));
@@ -187,10 +190,17 @@ export function copyTests(): void {
     }
   });
 
+  test('its service is broken, and the copy is repeated → exits with 0, so a repair can follow', async () => {
+    await shoal('service update -d --entrypoint=false pr-1_db');
+    assert.match(await shoal('stack copy notes pr-1'), /The copy exists, and keeps its data/);
+  });
+
   test('stack rm → no object, volume or image of the copy is left', async () => {
     await shoal('stack rm --detach=false pr-1');
     await awaitNoCopies();
     assert.equal(await inTask('notes', 'cat /data/rows /data/later'), 'saved\nlater\n');
+    const late = await shoal('stack deploy --build --carry-paths pr-1', 1);
+    assert.match(late, /pr-1 was a copy of notes, which is gone.*--yes/s);
   });
 
   test('a drill → passes, and fails once the backup has no rows', async () => {

@@ -115,7 +115,11 @@ function drillColumns(nowMs: number): readonly Column<DrillJson>[] {
     { name: 'LastPassed', cell: ({ PassedAt }) => ago(nowMs, PassedAt) || 'never' },
     { name: 'RestoreTook', cell: ({ RestoreSeconds }) => secondsText(RestoreSeconds) },
     { name: 'DataAge', cell: ({ DataAgeSeconds }) => secondsText(DataAgeSeconds) },
-    { head: 'NEXT', name: 'NextAt', cell: ({ NextAt = 'under way' }) => NextAt },
+    {
+      head: 'NEXT',
+      name: 'NextAt',
+      cell: ({ NextAt, Copy }) => NextAt ?? (Copy ? `now, in ${Copy}` : 'queued'),
+    },
     { name: 'Warning', cell: ({ Warning = '' }) => Warning },
   ];
 }

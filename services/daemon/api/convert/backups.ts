@@ -165,6 +165,8 @@ function drillJson(drill: DrillStatus) {
       RestoreSeconds: drill.restoreMs / 1_000,
       DataAgeSeconds: drill.dataAgeMs / 1_000,
     }),
+    // The name of its copy, unless it waits for another drill.
+    ...ifSet('Copy', drill.copy),
     ...ifSet('Warning', drill.warning),
   };
 }

@@ -85,7 +85,9 @@ function scheduleJson(service: Service, schedule: JobSchedule | undefined) {
     }),
     ...(skippedAt && { SkippedAt: rfc3339(skippedAt), SkipReason: schedule?.skipReason }),
     // Each run is a drill, whose task runs in a copy. `Error` says why the last has failed.
-    ...(runsInCopies(service) && { Drill: { Error: schedule?.drill?.error ?? '' } }),
+    ...(runsInCopies(service) && {
+      Drill: { Error: schedule?.drill?.error ?? '', Copy: schedule?.drill?.stack ?? '' },
+    }),
   };
 }
 

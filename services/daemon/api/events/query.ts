@@ -35,10 +35,11 @@ function afterOf(request: ApiRequest, filters: Filters): string | undefined {
   throw new ShoalError('invalid_argument', 'filter "after" has several cursors: give one');
 }
 
-export function parseEventQuery(request: ApiRequest): EventQuery {
+export function parseEventQuery(request: ApiRequest, nowMs: number): EventQuery {
   const filters = request.filters(eventFilterKeys);
   const sinceMs = timeParam(request, 'since');
-  const untilMs = timeParam(request, 'until');
+  // A client whose clock is ahead would wait for its own time.
+  const untilMs = request.text('until') === 'now' ? nowMs : timeParam(request, 'until');
   const after = afterOf(request, filters);
   const isAudit = request.flag('audit');
   const nodes = request

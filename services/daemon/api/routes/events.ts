@@ -33,7 +33,7 @@ async function followNodes(
 
 async function events(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { signal } = request;
-  const query = parseEventQuery(request);
+  const query = parseEventQuery(request, deps.clock.now());
   const answer = new EventStream(query, deps);
   if (!query.isAudit && query.nodes.length === 0) {
     // Both happen in one turn, so no event is lost between them.

@@ -116,6 +116,7 @@ export type Finding = AnyFinding<
   | 'leftover'
   | 'stack-replaced'
   | 'copy-opened'
+  | 'copy-gone'
   | 'route-lost'
   | 'route-gap'
   | 'request-gap'

@@ -3,21 +3,20 @@
  * and waits until every service of the files runs.
  */
 
-import type { ServiceJson } from '#services/shared/api-types/cluster';
-import { stackFilter } from './objects.ts';
-import { imageLabel } from '#services/shared/service-spec/stack-labels';
 import { Exit } from '#lib/process/exit';
 import { capitalize } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
 import { warningText } from '#lib/text/warning';
 import { isRefusedAs } from '#model/reasons/refusals';
 import { checkVersionName } from '#model/updates/deployment';
+import type { ServiceJson } from '#services/shared/api-types/cluster';
 import type { CopyJson } from '#services/shared/api-types/copies';
 import { withoutBuildSecrets } from '#services/shared/compose/build/plan';
 import type { Project } from '#services/shared/compose/load';
 import { bindMountsOf } from '#services/shared/compose/specs/bind-mounts';
 import { asksForHostAccess, policyWarning } from '#services/shared/compose/specs/host-access';
 import { type StackSpecs, stackSpecs } from '#services/shared/compose/specs/stack-specs';
+import { imageLabel } from '#services/shared/service-spec/stack-labels';
 import { versionText } from '#services/shared/service-spec/version-text';
 import type { DeployContext } from '../context.ts';
 import { Gate, refuseHarm } from '../gate.ts';
@@ -42,6 +41,7 @@ import { readCopies } from './copies.ts';
 import { refuseAmbiguousNames } from './data.ts';
 import { sourceInCopy, specsInCopy } from './in-copy.ts';
 import { awaitRemovals } from './networks.ts';
+import { stackFilter } from './objects.ts';
 import { type ImageWork, planImages } from './own-images.ts';
 import { type Draft, type Prepared, prepare } from './prepare.ts';
 import { pruneObjects } from './prune.ts';

@@ -60,6 +60,16 @@ test('deploying to a copy: what would open it → left out, and named', () => {
   }
 });
 
+test('deploying to a copy: a drill → is not retried, unless it has a limit', () => {
+  const policyOf = (restart_policy?: object) => {
+    const deploy = { mode: 'replicated-job', labels: { 'shoal.drill': '@daily' }, restart_policy };
+    const { specs } = inCopy({ services: { check: { image: 'web', deploy } } });
+    return specs.services[0]?.TaskTemplate.RestartPolicy;
+  };
+  assert.equal(policyOf()?.Condition, 'none');
+  assert.notEqual(policyOf({ max_attempts: 2 })?.Condition, 'none');
+});
+
 test("deploying to a copy: protected routes → not the source's host, and a new one needs consent", () => {
   const labels = { 'shoal.route': 'shop.test,pr.test', 'shoal.route.allow': '192.0.2.0/24' };
   const { services } = inCopy({ services: { web: { image: 'web', deploy: { labels } } } }).specs;

@@ -54,7 +54,11 @@ function withOwnData(all: Project['secrets'], copy: CopyJson, copied: CopyJson['
 }
 
 /** Services that name the same image share its build. A part's image is the same in every stack. */
-function withOwnImages({ services }: Project, copy: CopyJson, isBuilt: IsBuilt): Project['services'] {
+function withOwnImages(
+  { services }: Project,
+  copy: CopyJson,
+  isBuilt: IsBuilt,
+): Project['services'] {
   const built = Object.entries(services).flatMap(([key, { build }]) =>
     build && !build.source.isPart ? key : [],
   );
@@ -131,6 +135,7 @@ function closedService(spec: ServiceSpecJson, copy: CopyJson, left: string[]): S
   const { Name, EndpointSpec, TaskTemplate } = spec;
   const { ContainerSpec: container, LogDriver, Networks = [], ...task } = TaskTemplate;
   const isRemote = isRemoteLogDriver(LogDriver?.Name ?? '');
+  const runsOnce = spec.Labels?.[settings.drill.name] && !task.RestartPolicy?.MaxAttempts;
   const isOwn = ({ Target }: { readonly Target: string }): boolean =>
     Target.startsWith(`${copy.Stack}_`);
   left.push(
@@ -152,6 +157,7 @@ function closedService(spec: ServiceSpecJson, copy: CopyJson, left: string[]): S
     TaskTemplate: {
       ...task,
       ...(LogDriver && !isRemote && { LogDriver }),
+      ...(runsOnce && { RestartPolicy: { ...task.RestartPolicy, Condition: 'none' } }),
       Networks: networks,
       ContainerSpec: {
         ...container,

@@ -28,6 +28,7 @@ import {
 } from '../plan/types.ts';
 import { Handover } from '../routes/handover.ts';
 import { silenced } from './announce.ts';
+import { formerCopyFindings } from './copies.ts';
 import { DryRunClient, ReadingClient } from './dry-run.ts';
 import { readHealth } from './health.ts';
 import { routeFindings } from './in-copy.ts';
@@ -175,9 +176,11 @@ export async function prepare(context: DeployContext, given: Draft): Promise<Pre
     (one) => rehearse(silenced(context), { ...unchecked, handover: one }),
   );
   const withoutData = [...paths.withoutData, ...(observed.withoutData ?? [])];
+  const isNew = past.records !== undefined && given.copy === undefined && before.length === 0;
   const findings = [
     ...paths.findings,
     ...(given.copy ? routeFindings(given.copy, before, services) : []),
+    ...(isNew ? await formerCopyFindings(context.client(), stack) : []),
     ...plan({ ...observed, withoutData, ...desired, takers: handover.takers }),
   ];
   refuseHarm(context, findings);

@@ -52,9 +52,12 @@ function monitorMsOf({ Spec }: ServiceJson): number {
   return (Spec.UpdateConfig?.Monitor ?? 0) / nsPerMs || monitorDefaultMs;
 }
 
-function drillVerdict(finishedAt: string | undefined, reason: string): Verdict {
-  if (finishedAt === undefined)
-    return { kind: 'waiting', line: 'the drill is under way', moves: true };
+function drillVerdict(
+  finishedAt: string | undefined,
+  { Error: reason, Copy }: Readonly<Record<'Error' | 'Copy', string>>,
+): Verdict {
+  const line = Copy ? `the drill runs in the copy ${Copy}` : 'the drill waits for its turn';
+  if (finishedAt === undefined) return { kind: 'waiting', line, moves: true };
   if (reason === '') return { kind: 'done', line: 'The drill has passed' };
   return { kind: 'failed', line: '', problem: { what: 'the drill has failed', reason } };
 }
@@ -91,7 +94,7 @@ export class Watch {
     if (schedule !== undefined && this.#goal.startsRun !== true) {
       return { kind: 'done', line: `Job ${service.ID} ${nextRunText(schedule)}` };
     }
-    if (schedule?.Drill) return drillVerdict(schedule.FinishedAt, schedule.Drill.Error);
+    if (schedule?.Drill) return drillVerdict(schedule.FinishedAt, schedule.Drill);
     const ofRelease = this.#judgeRelease(seen, nowMs);
     if (ofRelease !== undefined) return ofRelease;
     const standing = this.#standingOf(seen);
