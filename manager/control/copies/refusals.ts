@@ -38,11 +38,6 @@ export function validateRequest({ stack, lifetimeMs }: CopyStackRequest): void {
 /** What has the name, or a name that the copy might need. It would be mistaken for the copy's. */
 function holderOf(view: ReadTx, stack: string): string | undefined {
   const fits = (name = ''): boolean => name.toLowerCase().startsWith(`${stack.toLowerCase()}_`);
-  for (const node of view.node.all()) {
-    const volume = node.description?.volumes.find(({ name }) => fits(name));
-    const state = isLost(node) ? ', which is down,' : '';
-    if (volume !== undefined) return `node ${hostnameOf(node)}${state} has a volume ${volume.name}`;
-  }
   for (const table of ['service', 'network', 'secret', 'config'] as const) {
     const found = view[table]
       .all()
@@ -51,6 +46,11 @@ function holderOf(view: ReadTx, stack: string): string | undefined {
       found?.copyId && !stackCopies.all(view).some(({ id }) => id === found.copyId);
     if (isLeftOver) return 'a node that is down still has tasks of a removed copy';
     if (found !== undefined) return `${table} ${found.spec?.annotations?.name} exists`;
+  }
+  for (const node of view.node.all()) {
+    const volume = node.description?.volumes.find(({ name }) => fits(name));
+    const state = isLost(node) ? ', which is down,' : '';
+    if (volume !== undefined) return `node ${hostnameOf(node)}${state} has a volume ${volume.name}`;
   }
   const hasPast =
     storedDeployments(view, stack).length > 0 ||
