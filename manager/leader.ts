@@ -19,7 +19,7 @@ import { planOneOffTask } from './control/one-off.ts';
 import { imageBackups } from './data/backups/images/restore.ts';
 import type { ImageAccess } from './data/backups/images/types.ts';
 import { BackupKeeper, type BackupKeeperDeps } from './data/backups/keeper.ts';
-import { type DrillRunner, Drills } from './data/copies/drills.ts';
+import { type DrillDeps, type DrillRunner, Drills } from './data/copies/drills.ts';
 import { CopyKeeper } from './data/copies/keeper.ts';
 import { VolumeChores } from './data/volumes/chores/chores.ts';
 import { Drainer } from './data/volumes/drain/drainer.ts';
@@ -138,7 +138,7 @@ function gitFollowerOf({ gitRunner, ...deps }: LeaderDeps): Loop | undefined {
 }
 
 function drillsOf({ drillRunner, ...deps }: LeaderDeps): Loop | undefined {
-  const copyStack = deps.copyStackIn.bind(undefined, deps.store);
+  const copyStack: DrillDeps['copyStack'] = (...call) => deps.copyStackIn(deps.store, ...call);
   return drillRunner && new Drills({ ...deps, drillRunner, copyStack });
 }
 

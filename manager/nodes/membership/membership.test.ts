@@ -34,7 +34,8 @@ function node(id: string, role: NodeRole, desiredRole: NodeRole): Node {
 
 function viewOf(nodes: readonly Node[]): ReadTx {
   const get = (id: string) => nodes.find((each) => each.id === id);
-  return { node: { get }, cluster: { all: () => [] } } as unknown as ReadTx;
+  const empty = { all: () => [], where: () => [] };
+  return { node: { get }, cluster: empty, service: empty, resource: empty } as unknown as ReadTx;
 }
 
 describe('membership', () => {
