@@ -35,6 +35,14 @@ export function validateRequest({ stack, lifetimeMs }: CopyStackRequest): void {
   }
 }
 
+/** The network of a removed copy stays until its last task has ended. */
+function absentHolder(view: ReadTx, copyId: string): string | undefined {
+  if (copyId === '' || stackCopies.all(view).some(({ id }) => id === copyId)) return undefined;
+  const nodeId = view.task.all().find((task) => task.copyId === copyId)?.nodeId;
+  const node = view.node.get(nodeId ?? '');
+  return node && `node ${hostnameOf(node)} keeps the name of a removed copy until it is back`;
+}
+
 /** What has the name, or a name that the copy might need. It would be mistaken for the copy's. */
 function holderOf(view: ReadTx, stack: string): string | undefined {
   const fits = (name = ''): boolean => name.toLowerCase().startsWith(`${stack.toLowerCase()}_`);
@@ -42,10 +50,8 @@ function holderOf(view: ReadTx, stack: string): string | undefined {
     const found = view[table]
       .all()
       .find(({ spec }) => stackOf(spec?.annotations) === stack || fits(spec?.annotations?.name));
-    const isLeftOver =
-      found?.copyId && !stackCopies.all(view).some(({ id }) => id === found.copyId);
-    if (isLeftOver) return 'a node that is down still has tasks of a removed copy';
-    if (found !== undefined) return `${table} ${found.spec?.annotations?.name} exists`;
+    if (found === undefined) continue;
+    return absentHolder(view, found.copyId) ?? `${table} ${found.spec?.annotations?.name} exists`;
   }
   for (const node of view.node.all()) {
     const volume = node.description?.volumes.find(({ name }) => fits(name));

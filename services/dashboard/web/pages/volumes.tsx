@@ -27,7 +27,7 @@ import {
   backupsMs,
   LastBackup,
 } from '../parts/backups.tsx';
-import { DrillTable } from '../parts/copies.tsx';
+import { DrillTable, useCopies } from '../parts/copies.tsx';
 import { Empty, Filter, Notice, PageHead, Pending } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
 import { Age, Due, State } from '../parts/status.tsx';
@@ -68,6 +68,9 @@ interface VolumeTableProps {
 
 function VolumeTable({ volumes, usersOf, query, onOpen }: VolumeTableProps): VNode {
   const { user } = useLive();
+  const copies = useCopies();
+  const isOffered = (volume: VolumeRow): boolean =>
+    mayBackUp(user, volume) && !usersOf(volume).some(({ Stack = '' }) => copies.has(Stack));
   const fits = (volume: VolumeRow): boolean =>
     matches(
       query,
@@ -109,9 +112,9 @@ function VolumeTable({ volumes, usersOf, query, onOpen }: VolumeTableProps): VNo
           </div>
         ),
         Actions: (volume) =>
-          (mayBackUp(user, volume) || volume.backup?.LastBackup) && (
+          (isOffered(volume) || volume.backup?.LastBackup) && (
             <span class="row actions">
-              {mayBackUp(user, volume) && (
+              {isOffered(volume) && (
                 <button
                   type="button"
                   disabled={

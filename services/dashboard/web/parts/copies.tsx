@@ -44,6 +44,11 @@ export function DrillTable({ drills }: { readonly drills: readonly DrillJson[] }
           State: (drill) => (
             <div>
               <Badge {...drillHealth(drill)} />
+              {drill.Copy && (
+                <p class="detail">
+                  Runs now in <a href={href('stacks', drill.Copy)}>{drill.Copy}</a>
+                </p>
+              )}
               {drill.Warning && <p class="detail">{drill.Warning}</p>}
             </div>
           ),

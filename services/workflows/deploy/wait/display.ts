@@ -12,7 +12,8 @@ function withoutFigures(line: string): string {
   return line.replace(/[:(].*/s, (details) => details.replace(/\b\d[\d.,]*/g, ''));
 }
 
-export function nextRunText({ NextExecution }: JobScheduleJson): string {
+export function nextRunText({ NextExecution, Drill }: JobScheduleJson): string {
+  if (Drill?.Copy) return `runs now, in the copy ${Drill.Copy}`;
   return NextExecution === undefined ? 'has no next run' : `runs next at ${NextExecution}`;
 }
 
