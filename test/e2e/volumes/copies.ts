@@ -199,7 +199,8 @@ export function copyTests(): void {
     await shoal('stack rm --detach=false pr-1');
     await awaitNoCopies();
     assert.equal(await inTask('notes', 'cat /data/rows /data/later'), 'saved\nlater\n');
-    const late = await shoal('stack deploy --build --carry-paths pr-1', 1);
+    checkout.write({ 'late.yml': 'services: { db: { image: busybox } }' });
+    const late = await shoal('stack deploy -c late.yml pr-1', 1);
     assert.match(late, /pr-1 was a copy of notes, which is gone.*--yes/s);
   });
 
@@ -211,7 +212,8 @@ export function copyTests(): void {
     const failed = await drill();
     assert.match(failed.Warning ?? '', /the last drill failed: .*non-zero exit \(1\)/);
     assert.equal(failed.PassedAt, passed.PassedAt);
-    assert.match(await shoal('status', 1), /the last drill failed/);
+    const status = await waitFor('the problem', deadlineMs, () => shoal('status', 1));
+    assert.match(status, /the last drill failed/);
     assert.deepEqual(await lab.tasks('m1', 'notes_drill'), []);
     await awaitNoCopies();
   });
