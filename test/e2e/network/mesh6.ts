@@ -170,7 +170,9 @@ export function meshByIPv6(): void {
     const { Description, Status } = await lab.get<NodeView>('m1', '/nodes/w1');
     const { Warnings, ShoalWarnings } = await lab.get<InfoJson>('w1', '/info');
     const slowRuntime = ShoalWarnings.find(({ Code }) => Code === slowRuntimeCode);
-    const lacks = (Warnings ?? []).filter((one) => !slowRuntime || !one.includes(slowRuntime.Message));
+    const lacks = (Warnings ?? []).filter(
+      (one) => !slowRuntime || !one.includes(slowRuntime.Message),
+    );
     for (const warning of lacks) assert.ok(Description.Lacks?.includes(warning), warning);
     assert.equal(Status.Message, Description.Lacks?.join('; '));
     const { stdout } = await lab.shoal('m1', 'node', 'ls');

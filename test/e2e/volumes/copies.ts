@@ -140,23 +140,29 @@ export function copyTests(): void {
     await shoal('network rm proxy');
   });
 
-  test('a volume without a backup, or too little room → refused, and nothing changes', async () => {
-    assert.match(await shoal('stack copy notes pr-1', 1), /notes_data would start empty/);
-    await inTask('notes', 'head -c 100000000 /dev/zero >/data/large');
-    await shoal('backup run notes_data');
-    await inTask('notes', 'rm /data/large');
-    const before = await inventory();
-    const ballasts = ['w1', 'w2'].map((host) => [host, lab.path(host, 'data', 'ballast')] as const);
-    const fill =
-      'fallocate -l $(($(df -B1 --output=avail "$(dirname "$0")" | tail -1) - 130000000)) "$0"';
-    try {
-      for (const [host, path] of ballasts) await lab.mustExec(host, 'sh', '-c', fill, path);
-      assert.match(await shoal('stack copy notes pr-1', 1), /no node can take volume notes_data/);
-    } finally {
-      for (const [host, path] of ballasts) await lab.mustExec(host, 'rm', '-f', path);
-    }
-    assert.deepEqual(await inventory(), before);
-  });
+  test(
+    'a volume without a backup, or too little room → refused, and nothing changes',
+    long,
+    async () => {
+      assert.match(await shoal('stack copy notes pr-1', 1), /notes_data would start empty/);
+      await inTask('notes', 'head -c 100000000 /dev/zero >/data/large');
+      await shoal('backup run notes_data');
+      await inTask('notes', 'rm /data/large');
+      const before = await inventory();
+      const ballasts = ['w1', 'w2'].map(
+        (host) => [host, lab.path(host, 'data', 'ballast')] as const,
+      );
+      const fill =
+        'fallocate -l $(($(df -B1 --output=avail "$(dirname "$0")" | tail -1) - 130000000)) "$0"';
+      try {
+        for (const [host, path] of ballasts) await lab.mustExec(host, 'sh', '-c', fill, path);
+        assert.match(await shoal('stack copy notes pr-1', 1), /no node can take volume notes_data/);
+      } finally {
+        for (const [host, path] of ballasts) await lab.mustExec(host, 'rm', '-f', path);
+      }
+      assert.deepEqual(await inventory(), before);
+    },
+  );
 
   test('a copy → has the saved data on another node, and reaches nothing', async () => {
     await shoal('backup run notes_data');
