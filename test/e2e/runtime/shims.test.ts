@@ -194,7 +194,7 @@ async function leftBundles(): Promise<void> {
   const { socketPath = '' } = (await findShims(runtime.daemon?.paths.socket ?? ''))[0] ?? {};
   await runtime.containers.stop(id, 60_000);
   await until('containerd has removed the bundle', () => readdirSync(dirname(bundle)).length === 0);
-  await until('the shim has ended', () => identify(shim) === undefined);
+  await until('the shim has ended', async () => (await identify(shim)) === undefined);
   writeFileSync(socketPath, '');
   for (const name of [id, `.${id}`]) {
     mkdirSync(join(dirname(bundle), name, 'rootfs', 'etc'), { recursive: true });
