@@ -13,13 +13,17 @@ const host = 'shop.internal';
 /**
  * Runs a command of `shoal` while 30 clients send POSTs, half of them by HTTP/2. Their rate depends
  * on the machine. POSTs share connections only on a busy route, so sharing shows that it suffices.
+ * A client whose request waits sends no other, so `slowClients` keep the rate up during a hold.
  */
-async function assertUnnoticed(t: TestContext, line: string): Promise<void> {
+async function assertUnnoticed(t: TestContext, line: string, slowClients = 0): Promise<void> {
   const ca = await lab.mustShoal('m1', 'route ca');
   const order = { gate: lab.gate('m1', 443), host, ca, path: '/?ms=50', body: 'order' };
   await waitFor('the route', deadlineMs, () => echo(order));
   const began = performance.now();
-  const load = new Load(Array.from({ length: 30 }, (_, at) => ({ ...order, isHttp2: at < 15 })));
+  const load = new Load([
+    ...Array.from({ length: 30 }, (_, at) => ({ ...order, isHttp2: at < 15 })),
+    ...Array.from({ length: slowClients }, () => ({ ...order, path: '/?ms=1500' })),
+  ]);
   const untilSharing = (): Promise<unknown> => {
     const { shared } = load.tally;
     return waitFor('the route is busy', deadlineMs, async () => load.tally.shared > shared + 500);
@@ -55,6 +59,6 @@ describe('a busy route whose program exits as soon as it is told to stop', long,
   test('a stop-first update of its only task → no POST fails', async (t) => {
     await lab.mustShoal('m1', 'service scale shop=1');
     const flags = '--update-order stop-first --env-add LISTEN_AFTER_MS=1000';
-    await assertUnnoticed(t, `service update ${flags} shop`);
+    await assertUnnoticed(t, `service update ${flags} shop`, 800);
   });
 });
