@@ -35,7 +35,7 @@ export const systemClock: Clock = withRoughTimers({
     const arm = (leftMs: number): void => {
       handle =
         leftMs <= timeoutMsMax
-          ? setTimeout(callback, leftMs)
+          ? setTimeout(callback, Math.max(0, leftMs))
           : setTimeout(() => arm(leftMs - timeoutMsMax), timeoutMsMax);
     };
     arm(delayMs);

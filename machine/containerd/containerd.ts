@@ -144,6 +144,7 @@ export class ContainerdRuntime implements Runtime {
   readonly #forwarders: LogForwarders;
   readonly #containers: ContainerdContainers;
   readonly #shimGroups: ShimGroups;
+  readonly #views: ImageViews;
   readonly #runc: ProgramFinder<string>;
   readonly #deps: OpenedDeps;
   readonly #listeners = new Set<(event: RuntimeEvent) => void>();
@@ -180,6 +181,7 @@ export class ContainerdRuntime implements Runtime {
     };
 
     const views = new ImageViews({ snapshotter, mountFolder: mountFolderIn(execRoot) }, deps);
+    this.#views = views;
     const users = new ImageUsers(views);
     const layerFiles = new LayerFiles({ ...deps, onRepaired: () => users.forget() });
     const layerSyncs = new LayerSyncs({ ...deps, layerFiles }, signal);
@@ -282,7 +284,7 @@ export class ContainerdRuntime implements Runtime {
       onOpen: async () => {
         await containers.reconcile();
         this.emit({ kind: 'reconnected' });
-        await this.#endStrayShims();
+        await this.#removeStrays();
       },
       onOom: (id) => {
         containers.recordOom(id);
@@ -294,14 +296,15 @@ export class ContainerdRuntime implements Runtime {
     this.#loops = [installing, copyingLogs, feed.run(signal), this.daemon?.supervise(signal)];
   }
 
-  async #endStrayShims(): Promise<void> {
+  async #removeStrays(): Promise<void> {
     const { logger, socketPath } = this.#deps;
     try {
       for (const { id, pid } of await endStrayShims(socketPath, namespace)) {
         logger.info('ended a shim that containerd had lost', { id, pid });
       }
+      await this.#views.removeLeftovers();
     } catch (error) {
-      logger.warn('cannot look for lost shims', { reason: explain(error) });
+      logger.warn('cannot look for lost shims and views', { reason: explain(error) });
     }
   }
 

@@ -30,9 +30,9 @@ export type AddToLease = (digest: string) => Promise<unknown>;
 export async function withLease<T>(
   deps: LeaseDeps,
   action: (clients: LeasedClients, addToLease: AddToLease) => Promise<T>,
+  id: string = `shoal-${Buffer.from(deps.random.bytes(12)).toString('hex')}`,
 ): Promise<T> {
   const { leases } = deps.connection.clients;
-  const id = `shoal-${Buffer.from(deps.random.bytes(12)).toString('hex')}`;
   const expires = new Date(deps.clock.now() + leaseMs).toISOString();
   await leases.create({ id, labels: { 'containerd.io/gc.expire': expires } }, callOptions);
   const addToLease: AddToLease = (digest) =>

@@ -2,15 +2,18 @@
  * Gives read-only access to the unpacked file system of an image, through a temporary view snapshot
  * and, if the image has several layers, a temporary mount.
  */
+
 import { mkdir, rmdir } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { assert } from '#lib/assert';
+import { unlessMissing } from '#lib/errors';
 import { mustRun } from '#lib/process/run';
 import { smallJob } from '#lib/process/start';
 import type { Mount } from '#proto/gen/containerd/types';
 import { callOptions } from '../containerd-client/connection.ts';
-import { type LeaseDeps, withLease } from './lease.ts';
+import { type LeaseDeps, type LeasedClients, withLease } from './lease.ts';
 
+const viewPrefix = 'shoal-view-';
 const mountJob = { ...smallJob, deadlineMs: 10_000 };
 
 /** Returns the directory behind a single bind mount, which can be read without mounting. */
@@ -71,6 +74,8 @@ export interface ImageViewsOptions {
 export class ImageViews {
   readonly #options: ImageViewsOptions;
   readonly #deps: LeaseDeps;
+  /** The names of the views in use, which are also those of their leases. */
+  readonly #open = new Set<string>();
 
   constructor(options: ImageViewsOptions, deps: LeaseDeps) {
     this.#options = options;
@@ -84,9 +89,9 @@ export class ImageViews {
   async withRoot<T>(chainId: string, read: (root: string) => Promise<T>): Promise<T | undefined> {
     if (chainId === '') return undefined;
     const { snapshotter } = this.#options;
-    return withLease(this.#deps, async ({ snapshots }) => {
-      const suffix = Buffer.from(this.#deps.random.bytes(6)).toString('hex');
-      const key = `view-${suffix} ${chainId}`;
+    const name = `${viewPrefix}${Buffer.from(this.#deps.random.bytes(6)).toString('hex')}`;
+    const inView = async ({ snapshots }: LeasedClients): Promise<T | undefined> => {
+      const key = `${name} ${chainId}`;
       const { mounts } = await snapshots.view(
         { snapshotter, key, parent: chainId, labels: {} },
         callOptions,
@@ -95,13 +100,25 @@ export class ImageViews {
         const folder = plainFolder(mounts);
         if (folder !== undefined) return await read(folder);
         const [mount] = mounts;
-        const point = this.pointOf(suffix);
+        const point = this.pointOf(name);
         const options = ['ro', 'nosuid', 'nodev', 'noexec'];
         return mount && (await withMount(mount, point, options, () => read(point)));
       } finally {
         await snapshots.remove({ snapshotter, key }, callOptions);
       }
-    });
+    };
+    this.#open.add(name);
+    return withLease(this.#deps, inView, name).finally(() => this.#open.delete(name));
+  }
+
+  /** Removes the views of `withRoot` that a kill of this process or of containerd has left. */
+  async removeLeftovers(): Promise<void> {
+    const { leases } = this.#deps.connection.clients;
+    for (const { id } of (await leases.list({ filters: [] }, callOptions)).leases) {
+      if (!id.startsWith(viewPrefix) || this.#open.has(id)) continue;
+      await this.unmountLeftover(this.pointOf(id));
+      await unlessMissing(leases.delete({ id, sync: false }, callOptions));
+    }
   }
 
   /** A directory where a view can be mounted; each key has its own. */

@@ -1,4 +1,5 @@
 /** Containers survive a crash or restart of the daemon, containerd or a shim. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -6,10 +7,21 @@ import { chmodSync, copyFileSync, existsSync, readFileSync, rmSync, statSync } f
 import { createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import type { ContainerdRuntime } from '#machine/containerd/containerd';
+import { type ContainerdRuntime, namespace } from '#machine/containerd/containerd';
+import { Connection, callOptions } from '#machine/containerd-client/connection';
+import { ImageViews } from '#machine/images/view';
 import { ownId, readLogs, requestOf } from '#machine/runtime/testing/runtime-suite';
 import type { RuntimeEvent } from '#machine/runtime/types';
-import { createFixture, type Fixture, image, load, never, skipReason, until } from './support.ts';
+import {
+  createFixture,
+  deps,
+  type Fixture,
+  image,
+  load,
+  never,
+  skipReason,
+  until,
+} from './support.ts';
 
 function parentOf(pid: number): number {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
@@ -171,6 +183,33 @@ describe('runtime after a crash', reason === undefined ? {} : { skip: reason }, 
     const expected = lines.map((_, index) => `stdout: ${index + 1}`);
     assert.ok(lines.length > 10);
     assert.deepEqual(lines, expected);
+  });
+
+  it('daemon: killed while it reads the files of an image → the next one removes the view', async (t) => {
+    const connection = new Connection({
+      socketPath: runtime.daemon?.paths.socket ?? '',
+      namespace,
+    });
+    t.after(() => connection.close());
+    const options = {
+      snapshotter: 'overlayfs',
+      mountFolder: join(fixture.folder, 'exec', 'image-mounts'),
+    };
+    const { chainId } = await runtime.imageStore.details(
+      (await runtime.images.find(image))?.targetDigest ?? '',
+    );
+    const reading = Promise.withResolvers<void>();
+    void new ImageViews(options, { ...deps, connection }).withRoot(chainId, () => {
+      reading.resolve();
+      return Promise.withResolvers<never>().promise;
+    });
+    await reading.promise;
+    const leases = async () =>
+      (await connection.clients.leases.list({ filters: [] }, callOptions)).leases;
+    assert.equal((await leases()).length, 1);
+    await runtime.close();
+    runtime = await fixture.open();
+    await until('its lease is gone', async () => (await leases()).length === 0);
   });
 
   it('container: killed for memory → exit reports it', async (context) => {
