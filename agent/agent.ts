@@ -377,6 +377,7 @@ export class Agent {
       onNode: (node) => this.#applyNode(node),
       onRootCa: this.#deps.onRootCa,
       onSignatureRules: (rules) => void this.#deps.machine.imageGate.setRules(rules),
+      onDefaultUserns: (isPrivate) => void this.#deps.machine.defaultUserns.set(isPrivate),
       onManagers: (managers) => {
         this.#deps.saveManagers(managers).catch((error: unknown) => {
           this.#deps.log.error('the list of managers was not saved', { err: explain(error) });

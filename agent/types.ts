@@ -47,6 +47,7 @@ export type AgentMachine = Pick<
   | 'volumeWork'
   | 'taskFiles'
   | 'imageGate'
+  | 'defaultUserns'
   | 'containers'
   | 'standalone'
 >;

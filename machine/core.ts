@@ -6,6 +6,7 @@
 import { syncFileSystem } from '#lib/files/sync';
 import type { Task } from '#proto/gen/swarm';
 import { NodeContainers } from './containers/containers.ts';
+import { DefaultUserns } from './containers/default-userns.ts';
 import type { DefaultsDeps } from './containers/defaults.ts';
 import type { MountParts } from './containers/mounts.ts';
 import { type BridgeStatus, bridgesOf } from './containers/standalone/on-bridges.ts';
@@ -75,6 +76,7 @@ export interface MachineCore {
   readonly taskFiles: TaskFiles;
   /** Admits the image of each new container. */
   readonly imageGate: ImageGate;
+  readonly defaultUserns: DefaultUserns;
   /** The tasks that run their containers here, with the status that this node has seen last. */
   tasks(): readonly Task[];
   containerStatus(id: string): MachineContainerStatus;
@@ -101,7 +103,8 @@ export async function openMachineCore(
   const networks = await Networks.open(places, { ...deps, presence: () => loaded?.presence });
   const imageGate = await ImageGate.open(dataRoot, { ...deps, images: deps.runtime.images });
   deps.runtime.images.needsSignature = (name: string): boolean => imageGate.covers(name);
-  const all = { ...deps, volumes, pluginVolumes, networks, imageGate, bridges: networks.bridges };
+  const rules = { imageGate, defaultUserns: await DefaultUserns.open(dataRoot, deps) };
+  const all = { ...deps, ...rules, volumes, pluginVolumes, networks, bridges: networks.bridges };
   const standalone = await Standalone.open({ ...places, nodeHostname: deps.hostname }, all);
   loaded = standalone;
   const unmounter = new VolumeUnmounter(all);
@@ -116,7 +119,7 @@ export async function openMachineCore(
     floating: deps.floating,
     volumeWork,
     pluginVolumes,
-    imageGate,
+    ...rules,
     volumeArchives: new VolumeArchives({ ...all, tasks, sync: syncFileSystem }),
     containers: new NodeContainers({ ...all, holdVolumes, own: standalone }),
     taskFiles: new TaskFiles(options, { ...all, volumeWork }),

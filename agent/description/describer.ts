@@ -101,7 +101,7 @@ export class Describer extends ReconcileLoop {
     const { versions } = this.#deps.volumeWork;
     const volumeSupport = createVolumeSupport({ ...versions, operationIds, copyIds });
     const runtimes = (this.#deps.runtimes?.known ?? []).map(
-      ({ name, isDefault, problem, runsWasm }) => ({ name, isDefault, problem, runsWasm }),
+      ({ path: _path, binary: _binary, ...runtime }) => runtime,
     );
     return {
       ...description,

@@ -395,6 +395,7 @@ export class Session {
     if (this.#remotes.replace(managers)) listener.onManagers(managers);
     this.#allowed = message.policy?.allowed;
     if (message.signatures) listener.onSignatureRules?.(message.signatures.rules);
+    listener.onDefaultUserns?.(message.isUsernsPrivate);
     if (message.node !== undefined) listener.onNode(message.node);
     if (message.rootCa.length > 0) listener.onRootCa(message.rootCa);
   }

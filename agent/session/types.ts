@@ -38,6 +38,7 @@ export interface SessionListener {
   onRootCa(certificate: Uint8Array): void;
   /** The cluster's label `shoal.require-signature`; it comes before any assignment. */
   onSignatureRules?(rules: string): void;
+  onDefaultUserns?(isPrivate: boolean): void;
   /** The cluster's managers changed; the list should be saved. */
   onManagers(managers: readonly ManagerAddress[]): void;
   /** Resolves once applied. Only the next message of the same stream waits for it. */

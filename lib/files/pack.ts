@@ -31,6 +31,8 @@ export interface PackSource {
   readonly name: string;
   /** Other files in `directory`. */
   readonly others?: readonly string[];
+  /** The path of the user namespace whose ids the archive has. */
+  readonly userNamespace?: string | undefined;
 }
 
 /**
@@ -38,12 +40,12 @@ export interface PackSource {
  * for its own. With an empty name, the paths in a directory begin with a slash. Errors: data_loss.
  */
 export function pack(
-  { directory, name: member, others = [] }: PackSource,
+  { directory, name: member, others = [], userNamespace }: PackSource,
   name: string | undefined,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   const rename = name === undefined || name === '.' ? [] : [renameOption(member === '.', name)];
-  return packWith(rename, directory, [member, ...others], signal);
+  return packWith(rename, directory, [member, ...others], signal, userNamespace);
 }
 
 /** Yields exactly these paths, which are byte strings: directories come without their content. */
@@ -60,8 +62,9 @@ async function* packWith(
   directory: FileHandle,
   paths: readonly string[],
   signal: AbortSignal,
+  userNamespace?: string,
 ): AsyncGenerator<Uint8Array> {
-  const tar = runTar([...more, ...options], signal, directory);
+  const tar = runTar([...more, ...options], signal, directory, userNamespace);
   const members = paths.map((each) => `${each}\0`);
   tar.stdin.end(Buffer.from(members.join(''), 'latin1'));
   yield* drainTar(tar, 'the files', signal);

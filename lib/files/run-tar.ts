@@ -34,15 +34,21 @@ export function renameOption(isDirectory: boolean, name: string): string {
 /** The name of a directory that `runTar` passes on, for the arguments. */
 export const givenDirectory = '/proc/self/fd/3';
 
+/** With `userNamespace`, it runs as the root of the namespace at that path, and sees its ids. */
 export function runTar(
   args: readonly string[],
   signal: AbortSignal,
   directory?: FileHandle,
+  userNamespace?: string,
 ): TarProcess {
-  const child = startProgram(['tar', ...args], {
-    ...{ ...smallJob, signal, isEnglish: true },
-    stdio: ['pipe', 'pipe', 'pipe', directory?.fd ?? 'ignore'],
-  });
+  const tar = ['tar', ...args] as const;
+  const child = startProgram(
+    userNamespace ? ['nsenter', `--user=${userNamespace}`, '--', ...tar] : tar,
+    {
+      ...{ ...smallJob, signal, isEnglish: true },
+      stdio: ['pipe', 'pipe', 'pipe', directory?.fd ?? 'ignore'],
+    },
+  );
   const notes: string[] = [];
   let rest = '';
   child.stderr.setEncoding('utf8');

@@ -8,7 +8,7 @@
  */
 
 import { constants, type Stats } from 'node:fs';
-import { chmod, type FileHandle, lstat, mkdir, open, readlink } from 'node:fs/promises';
+import { chmod, chown, type FileHandle, lstat, mkdir, open, readlink } from 'node:fs/promises';
 import { hasCode, unlessMissing } from '../errors.ts';
 
 /** O_PATH: opens a name without its content, so that devices and pipes do nothing. */
@@ -172,15 +172,17 @@ export async function makeDirectories(
   root: FileHandle,
   path: string,
   mode: number,
+  ownerId?: number,
 ): Promise<Place> {
   for (let made = 0; made <= madeMax; made++) {
     const place = await walk(root, `${path}/`, true);
     if (place.stats !== undefined) return place;
     try {
       await mkdir(entryPath(place.directory, place.name));
-      const created = await openDirectory(place.directory, place.name);
+      await using created = await openDirectory(place.directory, place.name);
+      if (ownerId !== undefined) await chown(entryPath(created, '.'), ownerId, ownerId);
       // The mode of `mkdir` depends on this process.
-      await chmod(entryPath(created, '.'), mode).finally(() => created.close());
+      await chmod(entryPath(created, '.'), mode);
     } catch (error) {
       if (!hasCode(error, 'EEXIST')) throw error;
     } finally {

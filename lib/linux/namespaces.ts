@@ -17,7 +17,8 @@ import { type Call, call, checked, SystemError, tryCall } from './native.ts';
 import { tryCallsOn } from './threads.ts';
 
 const newNetwork = 0x4000_0000;
-const mountFlag = { bind: 0x1000, recursive: 0x4000, shared: 0x10_0000 } as const;
+export const bindFlag = 0x1000;
+const mountFlag = { bind: bindFlag, recursive: 0x4000, shared: 0x10_0000 } as const;
 const detach = 2;
 const threadNamespace = '/proc/thread-self/ns/net';
 
@@ -114,12 +115,17 @@ export async function createNamespace(netnsPath: string, pid?: number): Promise<
   }
 }
 
+/** Takes the mount at `path` away with all below it, if there is one. Its users keep it alive. */
+export async function unmount(path: string): Promise<void> {
+  const result = await tryCallsOn('slow', ['umount2', path, detach]);
+  // EINVAL: a crash has left the path without its mount.
+  if (result !== -os.errno.EINVAL && result !== -os.errno.ENOENT)
+    checked(`unmount ${path}`, result);
+}
+
 /** Removes the file of a namespace, if it exists. Processes and sockets keep the namespace alive. */
 export async function deleteNamespace(netnsPath: string): Promise<void> {
-  const result = await tryCallsOn('slow', ['umount2', netnsPath, detach]);
-  // EINVAL: a crash has left the file without a namespace.
-  if (result !== -os.errno.EINVAL && result !== -os.errno.ENOENT)
-    checked(`delete the network namespace ${netnsPath}`, result);
+  await unmount(netnsPath);
   rmSync(netnsPath, { force: true });
 }
 

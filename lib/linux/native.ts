@@ -7,7 +7,10 @@ import { constants } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { ShoalError } from '../errors.ts';
 
-/** Linux passes the variable arguments of `fcntl`, `ioctl` and `syscall` like fixed ones. */
+/**
+ * Linux passes the variable arguments of `fcntl`, `ioctl` and `syscall` like fixed ones.
+ * The C library has the calls for mounts only from 2.36 on.
+ */
 export const declarations = {
   bind: 'int bind(int, const void *, unsigned int)',
   close: 'int close(int)',
@@ -22,6 +25,9 @@ export const declarations = {
   malloc_trim: 'int malloc_trim(size_t)',
   mkfifo: 'int mkfifo(const char *, unsigned int)',
   mount: 'int mount(const char *, const char *, const char *, unsigned long, const char *)',
+  mountSetattr: 'long syscall(long, int, const char *, unsigned int, const void *, size_t)',
+  moveMount: 'long syscall(long, int, const char *, int, const char *, unsigned int)',
+  openTree: 'long syscall(long, int, const char *, unsigned int)',
   recv: 'long recv(int, void *, size_t, int)',
   send: 'long send(int, const void *, size_t, int)',
   sendto: 'long sendto(int, const void *, size_t, int, const void *, unsigned int)',
@@ -46,10 +52,13 @@ export type Call =
   | readonly ['flock' | 'setns', fd: number, flags: number]
   | readonly ['getsockopt', fd: number, level: number, name: number, Int32Array, Int32Array]
   | readonly ['getxattr', path: string, name: string, value: Uint8Array, size: number]
-  | readonly ['ioctl', fd: number, request: number, data: Uint8Array]
+  | readonly ['ioctl', fd: number, request: number, data: Uint8Array | null]
   | readonly ['malloc_trim', keptBytes: number]
   | readonly ['mkfifo' | 'umount2', path: string, flags: number]
   | readonly ['mount', source: string, target: string, type: string, flags: number, data: string]
+  | readonly ['mountSetattr', call: number, fd: number, '', flags: number, BigUint64Array, number]
+  | readonly ['moveMount', call: number, fd: number, '', at: number, path: string, flags: number]
+  | readonly ['openTree', call: number, at: number, path: string, flags: number]
   | readonly ['recv' | 'send', fd: number, data: Uint8Array, length: number, flags: number]
   | readonly ['sendto', fd: number, Uint8Array, size: number, flags: number, Buffer, number]
   | readonly ['setsockopt', fd: number, level: number, name: number, ArrayBufferView, size: number]

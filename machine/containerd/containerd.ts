@@ -62,6 +62,7 @@ import { Launcher } from './shims/launcher.ts';
 import { ShimExits } from './shims/shim-exits.ts';
 import { ShimGroups, type ShimGroupsDeps } from './shims/shim-groups.ts';
 import { endStrayShims } from './shims/stray-shims.ts';
+import { MappedMounts } from './userns/mapped-mounts.ts';
 
 /** Enough for the exit and the restart of every container of a node. */
 const earlyEventsMax = 10_000;
@@ -145,6 +146,7 @@ export class ContainerdRuntime implements Runtime {
   readonly #containers: ContainerdContainers;
   readonly #shimGroups: ShimGroups;
   readonly #views: ImageViews;
+  readonly #mappedMounts: MappedMounts;
   readonly #runc: ProgramFinder<string>;
   readonly #deps: OpenedDeps;
   readonly #listeners = new Set<(event: RuntimeEvent) => void>();
@@ -166,6 +168,7 @@ export class ContainerdRuntime implements Runtime {
     this.ociRuntimes = openRuntimes(runtimes, trialPlace, { ...deps, searchPath });
     this.#shimGroups = openShimGroups(options, { ...deps, runtimes: this.ociRuntimes });
 
+    this.#mappedMounts = new MappedMounts(join(execRoot, 'user-namespaces'), deps.logger);
     const registries = registrySettings(options.registries);
     this.#client = new RegistryClient(registries);
     const { fetch } = this.#client;
@@ -210,6 +213,7 @@ export class ContainerdRuntime implements Runtime {
       users,
       runtimes: this.ociRuntimes,
       shimGroups: this.#shimGroups,
+      mappedMounts: this.#mappedMounts,
       imageMounts: new ImageMounts({ snapshotter }, imageDeps),
       logs,
       removedLogs: new RemovedLogs({ ...deps, logs }, signal),
@@ -273,6 +277,7 @@ export class ContainerdRuntime implements Runtime {
     const { signal } = this.#deps.stopping;
     const containers = this.#containers;
     if (!isWaiting) await this.imageStore.abandonedLeases.find();
+    await this.#mappedMounts.releaseAll();
     // Start this before `reconcile`, which waits for the remaining log of ended containers.
     const copyingLogs = this.#logs.run(signal);
     if (!isWaiting) {
@@ -342,6 +347,7 @@ export class ContainerdRuntime implements Runtime {
   async close(): Promise<void> {
     this.#deps.stopping.abort(new ShoalError('cancelled', 'the container runtime was closed'));
     await Promise.all([...this.#loops, this.#forwarders.close(), this.ociRuntimes.settled()]);
+    await this.#mappedMounts.releaseAll();
     this.#deps.connection.close();
     this.#pluginConnection?.close();
     await this.#client.close();

@@ -108,7 +108,11 @@ export class ContainerFiles {
         const stat = await pathStat(root, wanted, place, stats);
         const isFile = place.name !== '.';
         const base = stat.name === '/' ? '' : stat.name;
-        const archive = pack(place, isFile ? undefined : base, signal);
+        const archive = pack(
+          { ...place, userNamespace: root.ids?.namespacePath },
+          isFile ? undefined : base,
+          signal,
+        );
         return { stat, archive: closing(archive, end, signal) };
       } catch (error) {
         await place.close();
@@ -121,10 +125,14 @@ export class ContainerFiles {
   }
 
   async #readAll(id: string, signal: AbortSignal): Promise<AsyncGenerator<Uint8Array>> {
-    const { directory, close } = await this.#deps.runtime.containers.openRoot(id, 'own');
+    const { directory, ids, close } = await this.#deps.runtime.containers.openRoot(id, 'own');
     try {
       const [name = '.', ...others] = await readdir(entryPath(directory, '.'), 'latin1');
-      return closing(pack({ directory, name, others }, undefined, signal), close, signal);
+      return closing(
+        pack({ directory, name, others, userNamespace: ids?.namespacePath }, undefined, signal),
+        close,
+        signal,
+      );
     } catch (error) {
       await close();
       throw error;

@@ -9,6 +9,7 @@ import { copyLabel } from '#model/copies/names';
 import { settings } from '#model/settings/table';
 import type { TemplateContext } from '#model/templates/expand';
 import { expandTemplate } from '#model/templates/expand';
+import { cannotBePrivate, withDriverOrOptions } from '#model/userns/obstacles';
 import { anonymousPathsMax } from '#model/volumes/anonymous';
 import { containerFilesAdvice, isContainerFilesPath } from '#model/volumes/engine-paths';
 import { namedVolumeMounts, sourceKey } from '#model/volumes/mounts';
@@ -53,6 +54,8 @@ export interface MountInput {
   readonly originOf?: (path: string) => Origin | undefined;
   /** The container must write to no share, although the node has it. */
   readonly isIsolated?: boolean;
+  /** The container's name, if it has its own user namespace. That can map only plain volumes. */
+  readonly privateName?: string | undefined;
   /** For a task: the copy of a stack that it belongs to, or ''. Its volumes must belong to the same. */
   readonly copyId?: string;
 }
@@ -294,7 +297,16 @@ async function requirePropagation(
 
 async function prepareVolume(
   mount: Mount,
-  { taskId, context, demands, carriedVolumes = [], originOf, isIsolated, copyId }: OneMountInput,
+  {
+    taskId,
+    context,
+    demands,
+    carriedVolumes = [],
+    originOf,
+    isIsolated,
+    copyId,
+    privateName,
+  }: OneMountInput,
   { disk, volumes, pluginVolumes, signal, fill }: MountDeps,
 ): Promise<Pick<MountRequest, 'source' | 'subpath' | 'volume' | 'volumeRoot' | 'plugin'>> {
   const { labels = {}, driverConfig, subpath = '', nocopy = false } = mount.volumeOptions ?? {};
@@ -318,6 +330,11 @@ async function prepareVolume(
     options: expanded(driverConfig?.options ?? {}),
     ownerTaskId: isAnonymous ? taskId : '',
   };
+  const refuseForeign = (): void => {
+    if (isIsolated) throw foreignVolume(mount);
+    if (privateName)
+      throw cannotBePrivate(`container ${privateName}`, withDriverOrOptions(request.name));
+  };
   // A subpath can only be mounted if the volume has content already.
   const takesContent = !nocopy && subpath === '';
   if (pluginVolumes !== undefined) {
@@ -325,7 +342,7 @@ async function prepareVolume(
     // An anonymous volume that appears after an abort would be missed by the cleanup.
     const found = await (signal && !isAnonymous ? abortable(providing, signal) : providing);
     if (found !== undefined) {
-      if (isIsolated) throw foreignVolume(mount);
+      refuseForeign();
       const source = pluginVolumes.containers.sourceOf(found.name, subpath);
       return { source, volume: found.name, plugin: { driver: found.driver, takesContent } };
     }
@@ -333,7 +350,7 @@ async function prepareVolume(
   const replica = isAnonymous ? originOf?.(mount.target) : undefined;
   const origin = replica && { ...replica, imageFiles: 0 };
   const volume = await volumes.provide({ ...request, origin }, demands);
-  if (isIsolated && Object.keys(volume.options).length > 0) throw foreignVolume(mount);
+  if (Object.keys(volume.options).length > 0) refuseForeign();
   requireOwner(mount, volume, copyId);
   return volumes.use([volume.name], async () => {
     if (takesContent) await fill(volume, mount.target);

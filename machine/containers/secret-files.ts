@@ -63,11 +63,13 @@ export class SecretFiles {
 
   /**
    * Writes the files of a container, replacing those of an earlier start, and returns their mounts.
+   * `firstId` is added to the owners, because a tmpfs can map them only since Linux 6.3.
    */
   async write(
     containerId: string,
     files: readonly SecretFile[],
     trees: readonly SecretTree[] = [],
+    firstId = 0,
   ): Promise<MountRequest[]> {
     if (files.length + trees.length === 0) return [];
     this.#isReady ??= this.#prepare();
@@ -82,17 +84,21 @@ export class SecretFiles {
         const source = join(directory, String(index));
         await this.#deps.disk.remove(source);
         await this.#deps.disk.overwrite(source, data, ownerOnly.file);
-        await this.#deps.disk.setAccess(source, { uid, gid, permissions: mode });
+        await this.#deps.disk.setAccess(source, {
+          uid: uid + firstId,
+          gid: gid + firstId,
+          permissions: mode,
+        });
         return mountOf(source, target);
       }),
     );
     for (const [index, { targets, entries, user, modifiedAt }] of trees.entries()) {
       const source = join(directory, `${treePrefix}${index}`);
       await this.#deps.disk.removeTree(source);
-      await writeEntries(source, entries, user, modifiedAt);
+      await writeEntries(source, entries, user, modifiedAt, firstId);
       mounts.push(...targets.map((target) => mountOf(source, target)));
     }
-    return mounts;
+    return firstId === 0 ? mounts : mounts.map((mount) => ({ ...mount, isShifted: true }));
   }
 
   remove(containerId: string): Promise<void> {

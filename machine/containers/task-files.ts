@@ -59,12 +59,12 @@ export class TaskFiles {
   /** Gives the carried volumes their files, and all carried folders the mount points in them. */
   async readyCarried(containerId: string, uses: readonly VolumeUse[]): Promise<void> {
     for (const use of uses) await this.carriedVolumes.ready(use);
-    const { mounts = [] } =
+    const { mounts = [], firstId } =
       (await this.#deps.runtime.containers.inspect(containerId))?.request ?? {};
     for (const { name } of uses) await this.carriedVolumes.provideMountPoints(name, mounts);
     for (const top of new Set(mounts.filter(isTree).map(({ source }) => source))) {
       for (const point of await mountPointsIn(top, mounts, ({ source }) => source === top))
-        await createMountPoint(top, point);
+        await createMountPoint(top, point, firstId);
     }
   }
 

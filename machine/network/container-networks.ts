@@ -446,17 +446,17 @@ export class ContainerNetworks {
         await this.#overlays.joined(containerId);
         return bareAttachment(containerId, networking.kind, '');
       case 'none': {
-        const netnsPath = await this.#isolated.attach(containerId);
+        const netnsPath = await this.#isolated.attach(containerId, networking.firstId);
         await this.#overlays.joined(containerId);
         return bareAttachment(containerId, networking.kind, netnsPath);
       }
       case 'own': {
-        const { isInternal, isBridged = false, hardware, taskId } = networking;
+        const { isInternal, isBridged = false, hardware, taskId, firstId } = networking;
         const source = taskId === '' ? 'local' : 'cluster';
         const device = networking.gatewayDevice ?? freeInterface([], networking.networks.length);
         const attachment = await this.#gateway.attach(
           containerId,
-          { isInternal, isBridged, hardware, device },
+          { isInternal, isBridged, hardware, device, firstId },
           source,
           this.#mesh.addressOf(taskId),
         );

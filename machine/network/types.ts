@@ -35,6 +35,8 @@ export interface EndpointOptions extends Reach {
   readonly device: string;
   /** The container's MAC address; absent to derive it from its IP address. */
   readonly hardware?: string | undefined;
+  /** Set if the container has its own user namespace, which then owns the network namespace. */
+  readonly firstId?: number | undefined;
 }
 
 /** One container on the gateway network. */

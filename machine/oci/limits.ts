@@ -3,9 +3,11 @@
  * does not support are left out or refused here, because the runtime's error message would be
  * obscure.
  */
+
 import { ShoalError } from '#lib/errors';
 import { definedFields } from '#lib/objects';
 import { sysctlOwner, ulimitNames } from '#model/kernel/names';
+import { idCount } from '#model/userns/ids';
 import type { ContainerRequest, ResourceRequest, Ulimit } from '../runtime/types.ts';
 import type { HostCapabilities } from './host-capabilities.ts';
 import { hasOwnNamespace } from './namespaces.ts';
@@ -232,17 +234,19 @@ export function fitRlimits(
 }
 
 /** Docker's defaults: containers can use ports below 1024 and ping without privileges. */
-const networkDefaults = {
-  'net.ipv4.ip_unprivileged_port_start': '0',
-  'net.ipv4.ping_group_range': '0 2147483647',
-};
+function networkDefaults(firstId: number | undefined): Readonly<Record<string, string>> {
+  return {
+    'net.ipv4.ip_unprivileged_port_start': '0',
+    'net.ipv4.ping_group_range': `0 ${firstId === undefined ? 2 ** 31 - 1 : idCount - 1}`,
+  };
+}
 
 /** Refuses sysctls outside the container's own namespaces, because they would change the node. */
 export function renderSysctls(
   sysctls: Readonly<Record<string, string>>,
-  request: Pick<ContainerRequest, 'namespaces' | 'netnsPath'>,
+  request: Pick<ContainerRequest, 'namespaces' | 'netnsPath' | 'firstId'>,
 ): Readonly<Record<string, string>> {
-  const { namespaces, netnsPath } = request;
+  const { namespaces, netnsPath, firstId } = request;
   for (const name of Object.keys(sysctls)) {
     const owner = sysctlOwner(name);
     const isHostNetwork = owner === 'network' && netnsPath === '';
@@ -254,5 +258,7 @@ export function renderSysctls(
         'a container may not set it; set it on the node',
     );
   }
-  return hasOwnNamespace(request, 'network') ? { ...networkDefaults, ...sysctls } : sysctls;
+  return hasOwnNamespace(request, 'network')
+    ? { ...networkDefaults(firstId), ...sysctls }
+    : sysctls;
 }

@@ -130,9 +130,13 @@ export interface OciNamespace {
   readonly path?: string;
 }
 
+export type OciIdRow = Readonly<Record<'containerID' | 'hostID' | 'size', number>>;
+
 export interface OciLinux {
   readonly cgroupsPath: string;
   readonly namespaces: readonly OciNamespace[];
+  readonly uidMappings?: readonly OciIdRow[];
+  readonly gidMappings?: readonly OciIdRow[];
   readonly devices?: readonly OciDevice[];
   readonly resources: OciResources;
   readonly sysctl: Readonly<Record<string, string>>;

@@ -162,7 +162,12 @@ async function resourcesOf(
   return { ...plain, devices, blockIO };
 }
 
-function followLinks(base: OciSpec, { mounts }: ContainerRequest): Promise<OciMount[]> {
+/** With a user namespace, the spec names mapped mounts, and the start follows the links for those. */
+async function followLinks(
+  base: OciSpec,
+  { mounts, firstId }: ContainerRequest,
+): Promise<readonly OciMount[]> {
+  if (firstId !== undefined) return base.mounts;
   const followed = base.mounts.map(async (mount) => {
     const asked = mounts.find(({ target }) => target === mount.destination);
     return asked?.volumeRoot ? { ...mount, source: await currentSourceOf(asked) } : mount;

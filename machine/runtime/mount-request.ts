@@ -19,4 +19,6 @@ export interface MountRequest {
   readonly nodeVolumes?: { readonly directory: string; readonly subpath: string };
   /** Set for mounts that the agent adds itself. */
   readonly isInternal?: true;
+  /** Set if the owners of its files already are those of the container's user namespace. */
+  readonly isShifted?: true;
 }

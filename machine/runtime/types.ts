@@ -144,6 +144,11 @@ export interface ContainerRequest extends ContainerSettings, NodeAccess {
   readonly mounts: readonly MountRequest[];
   /** A network namespace that the caller created; empty for host networking. */
   readonly netnsPath: string;
+  /**
+   * Gives the container the user namespace that owns its network namespace. This is the id that its
+   * root has on the node.
+   */
+  readonly firstId?: number;
   /** The driver and the options that `log` was made from. Only for display. */
   readonly logConfig?: Driver;
   /** Whether the container can start again after its exit. It keeps its files and its log. */
@@ -197,6 +202,11 @@ export interface ExecResult {
 export type { LogLine, LogQuery, MountRequest };
 
 export interface Containers {
+  /**
+   * Returns the `firstId` for a container, which need not exist yet. No other container gets these
+   * ids until this one is removed. Idempotent. Errors: resource_exhausted.
+   */
+  reserveIds(id: string): Promise<number>;
   /**
    * Creates the container, its snapshot and its log files, but does not start it. Idempotent by id.
    */
@@ -302,6 +312,8 @@ export interface ContainerRoot {
    * container.
    */
   readonly mountPaths: readonly string[];
+  /** Set if the owners of the files are ids of a user namespace: one like the container's. */
+  readonly ids?: { readonly firstId: number; readonly namespacePath: string } | undefined;
   close(): Promise<void>;
 }
 

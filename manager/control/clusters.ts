@@ -33,6 +33,7 @@ import { refuseEdgeOnTakenPorts } from './service/edge-ports.ts';
 import { refuseUnenforceableRules } from './service/signatures.ts';
 import { refuseRootRotation } from './takeover/refusals.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
+import { prepareDefaultUserns } from './userns.ts';
 
 type ClusterMethods = 'getCluster' | 'listClusters' | 'updateCluster';
 
@@ -67,11 +68,11 @@ async function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): 
   const { spec, rotation } = request;
   const id = requireId('cluster', request.clusterId);
   const meta = requireVersion('cluster', request.clusterVersion);
-  const before = deps.store.view.cluster.get(id);
-  validateClusterSpec(spec, before?.spec);
-  if (before !== undefined) {
-    await refuseCutPaths(deps, before, { ...before, spec: withStoredPolicy(spec, before.spec) });
-  }
+  validateClusterSpec(spec, deps.store.view.cluster.get(id)?.spec);
+  const before = requireStored(deps.store.view, 'cluster', id);
+  const after = { ...before, spec: withStoredPolicy(spec, before.spec) };
+  await refuseCutPaths(deps, before, after);
+  const hostUsernsServices = await prepareDefaultUserns(deps, before, after);
   return deps.store.update((tx) => {
     const cluster = requireStored(tx, 'cluster', id);
     refuseRename(cluster, spec);
@@ -96,6 +97,7 @@ async function updateCluster(deps: ControlDeps, request: UpdateClusterRequest): 
       ...cluster,
       meta,
       spec: newSpec,
+      hostUsernsServiceIds: hostUsernsServices(tx),
       formerHeartbeatPeriod: formerHeartbeatAfter(cluster, newSpec),
       rootCa: rotatedTokens(deps, authority, rotation),
       unlockKeys: unlockKeys(deps, cluster, spec, rotation?.managerUnlockKey ?? false),

@@ -40,6 +40,7 @@ import { taskHandlers } from './tasks.ts';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 import { markUnapplied } from './unapplied.ts';
 import { unimplementedHandlers } from './unimplemented.ts';
+import { usernsHandlers } from './userns.ts';
 import { userLoginHandlers } from './users/logins.ts';
 import { sessionHandlers } from './users/sessions.ts';
 import { userHandlers } from './users/users.ts';
@@ -76,6 +77,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(routeListHandlers),
     ...group((own) => statusHandlers(own, forecasts)),
     ...group(alertHandlers),
+    ...group(usernsHandlers),
     ...group(networkHandlers),
     ...group((own) => taskHandlers(own, removedTasks)),
     ...group(oneOffHandlers),

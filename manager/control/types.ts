@@ -92,7 +92,12 @@ export interface ControlDeps {
     nodeId: string,
   ) => Pick<
     Client<typeof AgentService>,
-    'checkTaskPorts' | 'findImage' | 'findPrograms' | 'measureRoom' | 'tryEncryption'
+    | 'checkTaskPorts'
+    | 'findImage'
+    | 'findPrograms'
+    | 'listHostContainers'
+    | 'measureRoom'
+    | 'tryEncryption'
   >;
   /** Without it, no image that needs a signature is admitted. */
   readonly verifier?: Verifier<string> | undefined;

@@ -38,6 +38,8 @@ const levels = {
   migrationForms: 7,
   /** As the leader, it keeps copies of stacks closed and runs drills. As a node, it marks their volumes. */
   stackCopies: 7,
+  /** As the leader, it marks the tasks that need a user namespace. As a node, it makes one. */
+  userNamespaces: 7,
 } as const satisfies Record<string, Level>;
 
 export type Feature = keyof typeof levels;

@@ -71,3 +71,17 @@ export function chooseRuntime<R extends NodeRuntime>(
   if (name === '' && isNativeRuntime(found.name)) return able;
   return `${found.name} does not run WebAssembly, use --runtime ${able.name}`;
 }
+
+/**
+ * Returns the runtime for a container with its own user namespace, or why there is none. runc steps
+ * in for a crun that the container has not named, and does not need for WebAssembly.
+ */
+export function forUserNamespace<R extends NodeRuntime>(
+  offered: readonly R[],
+  chosen: R,
+  isRequired: boolean,
+): R | string {
+  const mayYield = chosen.usernsProblem !== '' && chosen.name === fastRuntime && !isRequired;
+  const found = (mayYield && offered.find(({ name }) => name === plainRuntime)) || chosen;
+  return found.usernsProblem || found;
+}

@@ -46,8 +46,10 @@ const ready = rowsOf('ready', 'operator', 'container');
 const updates = rowsOf('updates', 'operator', 'service');
 // A runtime may hand out GPUs, and the node's default may be a sandbox.
 const runtimes = rowsOf('runtime', 'admin', 'container');
+const userns = rowsOf('user namespace', 'operator', 'container');
 const hostAccess = rowsOf('host access', 'admin', 'container');
 const policy = rowsOf('policy', 'admin', 'cluster');
+const usernsPolicy = rowsOf('user namespace', 'admin', 'cluster');
 const encryption = rowsOf('encryption', 'admin', 'cluster');
 const signatures = rowsOf('signatures', 'admin', 'cluster');
 const prometheus = rowsOf('prometheus', 'admin', 'cluster');
@@ -312,6 +314,14 @@ export const settings = {
     compose: ['runtime'],
     help: `Run the containers with this runtime of the node (crun; "" for the node's default)`,
   }),
+  userns: userns('shoal.userns', values.orEmpty(word('private', 'host')), {
+    initial: '',
+    // A mistyped value must not take the protection away.
+    ifInvalid: 'private',
+    flag: '--userns <string>',
+    compose: ['userns_mode'],
+    help: `Whether root in the containers is an unprivileged user of the node: private or host ("" for the swarm's default)`,
+  }),
   privileged: hostAccess('shoal.privileged', word('true', 'false'), {
     initial: 'false',
     permission: 'privileged',
@@ -353,6 +363,11 @@ export const settings = {
     initial: '',
     flag: '--allow <list>',
     help: `Complete list of the host access that services may have: ${permissions.join(', ')}, or none`,
+  }),
+  defaultUserns: usernsPolicy('shoal.default-userns', word('host', 'private'), {
+    initial: 'host',
+    flag: '--default-userns <string>',
+    help: 'User namespace of new containers: host (default), or private, in which root is not root of the node',
   }),
   publicTraffic: encryption('shoal.public-traffic', word('encrypted', 'clear'), {
     flag: '--public-traffic <string>',

@@ -542,6 +542,33 @@ export declare function createWriteTaskFilesResponse(init?: Partial<WriteTaskFil
 export declare function readWriteTaskFilesResponse(reader: Reader, end: number): WriteTaskFilesResponse;
 export declare function writeWriteTaskFilesResponse(message: WriteTaskFilesResponse, writer: Writer): Writer;
 
+export interface ListHostContainersRequest {
+}
+export declare const ListHostContainersRequest: MessageType<ListHostContainersRequest>;
+export declare function createListHostContainersRequest(init?: Partial<ListHostContainersRequest>): ListHostContainersRequest;
+export declare function readListHostContainersRequest(reader: Reader, end: number): ListHostContainersRequest;
+export declare function writeListHostContainersRequest(message: ListHostContainersRequest, writer: Writer): Writer;
+
+export interface ListHostContainersResponse {
+  readonly containers: readonly HostContainer[];
+}
+export declare const ListHostContainersResponse: MessageType<ListHostContainersResponse>;
+export declare function createListHostContainersResponse(init?: Partial<ListHostContainersResponse>): ListHostContainersResponse;
+export declare function readListHostContainersResponse(reader: Reader, end: number): ListHostContainersResponse;
+export declare function writeListHostContainersResponse(message: ListHostContainersResponse, writer: Writer): Writer;
+
+export interface HostContainer {
+  readonly serviceId: string;
+  /** Whether it runs now, and with the user root. */
+  readonly runsAsRoot: boolean;
+  /** Why it could not have its own user namespace, although its spec may allow that; else empty. */
+  readonly obstacle: string;
+}
+export declare const HostContainer: MessageType<HostContainer>;
+export declare function createHostContainer(init?: Partial<HostContainer>): HostContainer;
+export declare function readHostContainer(reader: Reader, end: number): HostContainer;
+export declare function writeHostContainer(message: HostContainer, writer: Writer): Writer;
+
 export interface TryEncryptionRequest {
 }
 export declare const TryEncryptionRequest: MessageType<TryEncryptionRequest>;
@@ -2151,6 +2178,7 @@ export declare const AgentService: {
     readonly readImage: Method<ReadImageRequest, ImageChunk, false, true>;
     readonly verifyNetworks: Method<VerifyNetworksRequest, VerifyNetworksResponse, false, false>;
     readonly tryEncryption: Method<TryEncryptionRequest, TryEncryptionResponse, false, false>;
+    readonly listHostContainers: Method<ListHostContainersRequest, ListHostContainersResponse, false, false>;
     readonly runTakeoverStep: Method<RunTakeoverStepRequest, RunTakeoverStepResponse, false, true>;
     readonly serveEdge: Method<EdgeUpdate, EdgeReport, true, true>;
   };

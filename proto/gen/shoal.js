@@ -1580,6 +1580,83 @@ export function readWriteTaskFilesResponse(r, end) {
 }
 export const WriteTaskFilesResponse = /* @__PURE__ */ messageType('shoal.v1.WriteTaskFilesResponse', createWriteTaskFilesResponse, writeWriteTaskFilesResponse, readWriteTaskFilesResponse);
 
+export function createListHostContainersRequest(init) {
+  return { ...init };
+}
+export function writeListHostContainersRequest(m, w) {
+  return w;
+}
+export function readListHostContainersRequest(r, end) {
+  const m = createListHostContainersRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListHostContainersRequest = /* @__PURE__ */ messageType('shoal.v1.ListHostContainersRequest', createListHostContainersRequest, writeListHostContainersRequest, readListHostContainersRequest);
+
+export function createListHostContainersResponse(init) {
+  return { containers: emptyList, ...init };
+}
+export function writeListHostContainersResponse(m, w) {
+  if (m.containers !== emptyList) for (const v of m.containers) writeHostContainer(v, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readListHostContainersResponse(r, end) {
+  const m = createListHostContainersResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.containers = withElement(m.containers, readHostContainer(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListHostContainersResponse = /* @__PURE__ */ messageType('shoal.v1.ListHostContainersResponse', createListHostContainersResponse, writeListHostContainersResponse, readListHostContainersResponse);
+
+export function createHostContainer(init) {
+  return { serviceId: '', runsAsRoot: false, obstacle: '', ...init };
+}
+export function writeHostContainer(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.runsAsRoot !== false) w.uint32(16).bool(m.runsAsRoot);
+  if (m.obstacle !== '') w.uint32(26).string(m.obstacle);
+  return w;
+}
+export function readHostContainer(r, end) {
+  const m = createHostContainer();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.runsAsRoot = r.bool();
+        break;
+      }
+      case 3: {
+        m.obstacle = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const HostContainer = /* @__PURE__ */ messageType('shoal.v1.HostContainer', createHostContainer, writeHostContainer, readHostContainer);
+
 export function createTryEncryptionRequest(init) {
   return { ...init };
 }
@@ -6605,6 +6682,14 @@ export const AgentService = {
       path: '/shoal.v1.Agent/TryEncryption',
       request: TryEncryptionRequest,
       response: TryEncryptionResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    listHostContainers: {
+      path: '/shoal.v1.Agent/ListHostContainers',
+      request: ListHostContainersRequest,
+      response: ListHostContainersResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

@@ -1903,6 +1903,8 @@ export interface NodeRuntime {
   readonly problem: string;
   /** Whether it runs WebAssembly modules. */
   readonly runsWasm: boolean;
+  /** Why it cannot give a container its own user namespace; empty if it can. Only from 0.7.0 on. */
+  readonly usernsProblem: string;
 }
 export declare const NodeRuntime: MessageType<NodeRuntime>;
 export declare function createNodeRuntime(init?: Partial<NodeRuntime>): NodeRuntime;
@@ -4113,6 +4115,40 @@ export declare function createKeyRotation(init?: Partial<KeyRotation>): KeyRotat
 export declare function readKeyRotation(reader: Reader, end: number): KeyRotation;
 export declare function writeKeyRotation(message: KeyRotation, writer: Writer): Writer;
 
+export interface GetUsernsRequest {
+}
+export declare const GetUsernsRequest: MessageType<GetUsernsRequest>;
+export declare function createGetUsernsRequest(init?: Partial<GetUsernsRequest>): GetUsernsRequest;
+export declare function readGetUsernsRequest(reader: Reader, end: number): GetUsernsRequest;
+export declare function writeGetUsernsRequest(message: GetUsernsRequest, writer: Writer): Writer;
+
+export interface GetUsernsResponse {
+  readonly services: readonly ServiceUserns[];
+  /** One sentence for each node that cannot make user namespaces, or did not answer. */
+  readonly nodeProblems: readonly string[];
+}
+export declare const GetUsernsResponse: MessageType<GetUsernsResponse>;
+export declare function createGetUsernsResponse(init?: Partial<GetUsernsResponse>): GetUsernsResponse;
+export declare function readGetUsernsResponse(reader: Reader, end: number): GetUsernsResponse;
+export declare function writeGetUsernsResponse(message: GetUsernsResponse, writer: Writer): Writer;
+
+export interface ServiceUserns {
+  readonly id: string;
+  readonly name: string;
+  /** The value of `shoal.userns`; empty without one. */
+  readonly label: string;
+  /** Whether its new containers get their own user namespace. */
+  readonly isPrivate: boolean;
+  /** Whether one of its containers runs as the root of its node. */
+  readonly runsAsRoot: boolean;
+  /** Why it could not have its own user namespace; empty if no reason is known. */
+  readonly obstacle: string;
+}
+export declare const ServiceUserns: MessageType<ServiceUserns>;
+export declare function createServiceUserns(init?: Partial<ServiceUserns>): ServiceUserns;
+export declare function readServiceUserns(reader: Reader, end: number): ServiceUserns;
+export declare function writeServiceUserns(message: ServiceUserns, writer: Writer): Writer;
+
 /** Stored as the payload of a Resource, under the name of its stack. Each object, task and volume that the copy owns has its id. */
 export interface StackCopy {
   readonly id: string;
@@ -5038,6 +5074,8 @@ export interface Task {
   readonly upstream: TaskUpstream | undefined;
   /** Shoal only. The `StackCopy` that owns it. */
   readonly copyId: string;
+  /** Shoal only. Set with the assignment if the container must get its own user namespace. */
+  readonly hasOwnUserns: boolean;
 }
 export declare const Task: MessageType<Task>;
 export declare function createTask(init?: Partial<Task>): Task;
@@ -5141,6 +5179,8 @@ export interface Cluster {
   readonly formerHeartbeatPeriod: Duration | undefined;
   /** Shoal only. Whether paths over public addresses are encrypted unless `shoal.public-traffic` says otherwise. False while that could cut the traffic of a swarm that an older version has made. */
   readonly encryptsPublicTraffic: boolean;
+  /** Shoal only. The services that could not have user namespaces when those became the default. */
+  readonly hostUsernsServiceIds: readonly string[];
 }
 export declare const Cluster: MessageType<Cluster>;
 export declare function createCluster(init?: Partial<Cluster>): Cluster;
@@ -7067,6 +7107,8 @@ export interface SessionMessage {
   /** A worker checks the plugins that are installed on it against this. */
   readonly policy: HostAccessPolicy | undefined;
   readonly signatures: SignaturePolicy | undefined;
+  /** Whether the containers of `docker run` get their own user namespace by default. */
+  readonly isUsernsPrivate: boolean;
 }
 export declare const SessionMessage: MessageType<SessionMessage>;
 export declare function createSessionMessage(init?: Partial<SessionMessage>): SessionMessage;
@@ -7493,6 +7535,7 @@ export declare const ControlService: {
     readonly getRebalancePlan: Method<GetRebalancePlanRequest, GetRebalancePlanResponse, false, false>;
     readonly switchOver: Method<SwitchOverRequest, SwitchOverResponse, false, false>;
     readonly getStatus: Method<GetStatusRequest, GetStatusResponse, false, false>;
+    readonly getUserns: Method<GetUsernsRequest, GetUsernsResponse, false, false>;
     readonly getForecast: Method<GetForecastRequest, GetForecastResponse, false, false>;
     readonly listAlerts: Method<ListAlertsRequest, ListAlertsResponse, false, false>;
     readonly testAlerts: Method<TestAlertsRequest, TestAlertsResponse, false, false>;

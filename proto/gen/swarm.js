@@ -4443,13 +4443,14 @@ export function readNodeDescription(r, end) {
 export const NodeDescription = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeDescription', createNodeDescription, writeNodeDescription, readNodeDescription);
 
 export function createNodeRuntime(init) {
-  return { name: '', isDefault: false, problem: '', runsWasm: false, ...init };
+  return { name: '', isDefault: false, problem: '', runsWasm: false, usernsProblem: '', ...init };
 }
 export function writeNodeRuntime(m, w) {
   if (m.name !== '') w.uint32(10).string(m.name);
   if (m.isDefault !== false) w.uint32(16).bool(m.isDefault);
   if (m.problem !== '') w.uint32(26).string(m.problem);
   if (m.runsWasm !== false) w.uint32(32).bool(m.runsWasm);
+  if (m.usernsProblem !== '') w.uint32(42).string(m.usernsProblem);
   return w;
 }
 export function readNodeRuntime(r, end) {
@@ -4471,6 +4472,10 @@ export function readNodeRuntime(r, end) {
       }
       case 4: {
         m.runsWasm = r.bool();
+        break;
+      }
+      case 5: {
+        m.usernsProblem = r.string();
         break;
       }
       default:
@@ -11098,6 +11103,103 @@ export function readKeyRotation(r, end) {
 }
 export const KeyRotation = /* @__PURE__ */ messageType('docker.swarmkit.v1.KeyRotation', createKeyRotation, writeKeyRotation, readKeyRotation);
 
+export function createGetUsernsRequest(init) {
+  return { ...init };
+}
+export function writeGetUsernsRequest(m, w) {
+  return w;
+}
+export function readGetUsernsRequest(r, end) {
+  const m = createGetUsernsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetUsernsRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetUsernsRequest', createGetUsernsRequest, writeGetUsernsRequest, readGetUsernsRequest);
+
+export function createGetUsernsResponse(init) {
+  return { services: emptyList, nodeProblems: emptyList, ...init };
+}
+export function writeGetUsernsResponse(m, w) {
+  if (m.services !== emptyList) for (const v of m.services) writeServiceUserns(v, w.uint32(10).fork()).ldelim();
+  if (m.nodeProblems !== emptyList) for (const v of m.nodeProblems) w.uint32(18).string(v);
+  return w;
+}
+export function readGetUsernsResponse(r, end) {
+  const m = createGetUsernsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.services = withElement(m.services, readServiceUserns(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.nodeProblems = withElement(m.nodeProblems, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GetUsernsResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetUsernsResponse', createGetUsernsResponse, writeGetUsernsResponse, readGetUsernsResponse);
+
+export function createServiceUserns(init) {
+  return { id: '', name: '', label: '', isPrivate: false, runsAsRoot: false, obstacle: '', ...init };
+}
+export function writeServiceUserns(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.name !== '') w.uint32(18).string(m.name);
+  if (m.label !== '') w.uint32(26).string(m.label);
+  if (m.isPrivate !== false) w.uint32(32).bool(m.isPrivate);
+  if (m.runsAsRoot !== false) w.uint32(40).bool(m.runsAsRoot);
+  if (m.obstacle !== '') w.uint32(50).string(m.obstacle);
+  return w;
+}
+export function readServiceUserns(r, end) {
+  const m = createServiceUserns();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.name = r.string();
+        break;
+      }
+      case 3: {
+        m.label = r.string();
+        break;
+      }
+      case 4: {
+        m.isPrivate = r.bool();
+        break;
+      }
+      case 5: {
+        m.runsAsRoot = r.bool();
+        break;
+      }
+      case 6: {
+        m.obstacle = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ServiceUserns = /* @__PURE__ */ messageType('docker.swarmkit.v1.ServiceUserns', createServiceUserns, writeServiceUserns, readServiceUserns);
+
 export function createStackCopy(init) {
   return { id: '', phase: 0, stack: '', source: '', creator: '', createdAt: undefined, readyAt: undefined, expiresAt: undefined, volumes: emptyList, operationIds: emptyList, secrets: emptyList, configs: emptyList, hosts: emptyList, serviceNames: emptyList, notes: emptyList, drillJobId: '', ...init };
 }
@@ -13773,7 +13875,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = /* @__PURE__ */ messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, probation: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, isIsolated: false, upstream: undefined, copyId: '', ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, probation: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, isIsolated: false, upstream: undefined, copyId: '', hasOwnUserns: false, ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -13810,6 +13912,7 @@ export function writeTask(m, w) {
   if (m.isIsolated !== false) w.uint32(9040).bool(m.isIsolated);
   if (m.upstream !== undefined) writeTaskUpstream(m.upstream, w.uint32(9602).fork()).ldelim();
   if (m.copyId !== '') w.uint32(9682).string(m.copyId);
+  if (m.hasOwnUserns !== false) w.uint32(9760).bool(m.hasOwnUserns);
   return w;
 }
 export function readTask(r, end) {
@@ -13944,6 +14047,10 @@ export function readTask(r, end) {
       }
       case 1210: {
         m.copyId = r.string();
+        break;
+      }
+      case 1220: {
+        m.hasOwnUserns = r.bool();
         break;
       }
       default:
@@ -14163,7 +14270,7 @@ export function readNetwork(r, end) {
 export const Network = /* @__PURE__ */ messageType('docker.swarmkit.v1.Network', createNetwork, writeNetwork, readNetwork);
 
 export function createCluster(init) {
-  return { id: '', meta: undefined, spec: undefined, rootCa: undefined, networkBootstrapKeys: emptyList, encryptionKeyLamportClock: 0, blacklistedCertificates: emptyMap, unlockKeys: emptyList, fips: false, defaultAddressPool: emptyList, subnetSize: 0, vxlanudpport: 0, formerHeartbeatPeriod: undefined, encryptsPublicTraffic: false, ...init };
+  return { id: '', meta: undefined, spec: undefined, rootCa: undefined, networkBootstrapKeys: emptyList, encryptionKeyLamportClock: 0, blacklistedCertificates: emptyMap, unlockKeys: emptyList, fips: false, defaultAddressPool: emptyList, subnetSize: 0, vxlanudpport: 0, formerHeartbeatPeriod: undefined, encryptsPublicTraffic: false, hostUsernsServiceIds: emptyList, ...init };
 }
 export function writeCluster(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -14184,6 +14291,7 @@ export function writeCluster(m, w) {
   if (m.vxlanudpport !== 0) w.uint32(104).uint32(m.vxlanudpport);
   if (m.formerHeartbeatPeriod !== undefined) writeDuration(m.formerHeartbeatPeriod, w.uint32(8722).fork()).ldelim();
   if (m.encryptsPublicTraffic !== false) w.uint32(8728).bool(m.encryptsPublicTraffic);
+  if (m.hostUsernsServiceIds !== emptyList) for (const v of m.hostUsernsServiceIds) w.uint32(8738).string(v);
   return w;
 }
 export function readCluster(r, end) {
@@ -14254,6 +14362,10 @@ export function readCluster(r, end) {
       }
       case 1091: {
         m.encryptsPublicTraffic = r.bool();
+        break;
+      }
+      case 1092: {
+        m.hostUsernsServiceIds = withElement(m.hostUsernsServiceIds, r.string());
         break;
       }
       default:
@@ -19867,7 +19979,7 @@ export function readRunningTasks(r, end) {
 export const RunningTasks = /* @__PURE__ */ messageType('docker.swarmkit.v1.RunningTasks', createRunningTasks, writeRunningTasks, readRunningTasks);
 
 export function createSessionMessage(init) {
-  return { sessionId: '', node: undefined, managers: emptyList, networkBootstrapKeys: emptyList, rootCa: emptyBytes, policy: undefined, signatures: undefined, ...init };
+  return { sessionId: '', node: undefined, managers: emptyList, networkBootstrapKeys: emptyList, rootCa: emptyBytes, policy: undefined, signatures: undefined, isUsernsPrivate: false, ...init };
 }
 export function writeSessionMessage(m, w) {
   if (m.sessionId !== '') w.uint32(10).string(m.sessionId);
@@ -19877,6 +19989,7 @@ export function writeSessionMessage(m, w) {
   if (m.rootCa.length > 0) w.uint32(42).bytes(m.rootCa);
   if (m.policy !== undefined) writeHostAccessPolicy(m.policy, w.uint32(8002).fork()).ldelim();
   if (m.signatures !== undefined) writeSignaturePolicy(m.signatures, w.uint32(9602).fork()).ldelim();
+  if (m.isUsernsPrivate !== false) w.uint32(9608).bool(m.isUsernsPrivate);
   return w;
 }
 export function readSessionMessage(r, end) {
@@ -19910,6 +20023,10 @@ export function readSessionMessage(r, end) {
       }
       case 1200: {
         m.signatures = readSignaturePolicy(r, readEnd(r));
+        break;
+      }
+      case 1201: {
+        m.isUsernsPrivate = r.bool();
         break;
       }
       default:
@@ -21420,6 +21537,15 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/GetStatus',
       request: GetStatusRequest,
       response: GetStatusResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+      isReadOnly: true,
+    },
+    getUserns: {
+      path: '/docker.swarmkit.v1.Control/GetUserns',
+      request: GetUsernsRequest,
+      response: GetUsernsResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

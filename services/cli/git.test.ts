@@ -24,6 +24,7 @@ test('stack follow: as an admin, and a manager has only git → a warning for ea
       findPrograms: async ({ programs }) => ({ missing: programs.filter((one) => one !== 'git') }),
       measureRoom: () => assert.fail(),
       tryEncryption: () => assert.fail(),
+      listHostContainers: () => assert.fail(),
     }),
   });
   backend.control = {

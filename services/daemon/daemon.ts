@@ -68,6 +68,7 @@ import { AutoPrune, type AutoPruneDeps } from './prune/auto-prune.ts';
 import { findUnused } from './prune/find-unused.ts';
 import { resolverProcessOf } from './resolver-program.ts';
 import { UsageRecorder } from './usage-history/recorder.ts';
+import { usernsCalls } from './userns-calls.ts';
 
 export interface DaemonDeps
   extends Pick<MachineDeps, 'clock' | 'random' | 'log' | 'disk' | 'environment'> {
@@ -253,6 +254,7 @@ export class Daemon {
       ...routeLogCalls({ clock, accessLogs: this.#accessLogs }),
       ...inspectionCalls(backend),
       ...removalCalls(backend, diskWatch),
+      ...usernsCalls(() => must(this.#machine, 'it opens before the agent')),
       ...logCopiesIn(disk, pathsOf(dataRoot, execRoot).deploymentLogs),
       findPrograms: async ({ programs }) => ({ missing: await gitRunner.missingOf(programs) }),
       watchEvents: (request, { signal }) => {
@@ -405,6 +407,7 @@ function makeBackend(
     builds: machine.builds,
     plugins: machine.plugins,
     imageGate: machine.imageGate,
+    defaultUserns: machine.defaultUserns,
     allowedHostAccess: () => swarm.node?.agent.session.allowed,
     attachments: {
       attach: (request) => attachmentsOf(swarm).attach(request),

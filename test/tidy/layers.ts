@@ -15,7 +15,7 @@ const modelLayers = inside('model', [
   ['settings', 'stored'],
   ['access', 'alerts', 'files', 'git', 'host-access', 'rebuild', 'release'],
   ['images', 'secrets', 'service'],
-  ['cluster', 'probes', 'schedule', 'templates'],
+  ['cluster', 'probes', 'schedule', 'templates', 'userns'],
   ['logging', 'network'],
   ['reasons', 'takeover'],
   ['node'],

@@ -7,6 +7,7 @@ import { sleep, within } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
+import { definedFields } from '#lib/objects';
 import { abortable, settleAll } from '#lib/signal';
 import {
   afterReport,
@@ -24,6 +25,7 @@ import {
 import type { Healthcheck } from '#machine/images/registry-client/image-config';
 import type { ImageGate } from '#machine/images/signatures/gate';
 import type { ImageInfo } from '#machine/images/types';
+import type { ContainerNetworking } from '#machine/network/attachment/container-networking';
 import type { ContainerNetworks } from '#machine/network/container-networks';
 import type { HealthReport } from '#machine/runtime/health-report';
 import type { ContainerRequest, MountRequest, Runtime } from '#machine/runtime/types';
@@ -40,6 +42,7 @@ import { unhealthyGraceMs } from '#model/probes/ready';
 import type { Reason } from '#model/reasons/sentences';
 import { stopGraceMs } from '#model/service/defaults';
 import { expandNames, templateContextOf } from '#model/templates/expand';
+import { cannotBePrivate, serviceObstacle } from '#model/userns/obstacles';
 import { nodeBoundSources } from '#model/volumes/node-bound';
 import type { ContainerSpec, Listeners, PortConfig, Task } from '#proto/gen/swarm';
 import { MountType, TaskState } from '#proto/gen/swarm';
@@ -166,6 +169,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     expandNames(nodeBoundSources(task.spec), context);
     dependencies.filesOf(spec, task.id, context);
     checkCarried(task, spec, dependencies);
+    const networking = await this.#networkingOf(task);
     const auth = parseRegistryAuth(spec.pullOptions?.registryAuth ?? '');
     const waiter = { taskId: task.id, stack: stackOf(task.serviceAnnotations), signal, onStatus };
     const imageAndMounts = async (): Promise<[ImageInfo, MountRequest[], object]> => {
@@ -182,6 +186,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
         localVolumes: task.localVolumes,
         originOf: (path: string) => originOf(task, path),
         isIsolated: task.isIsolated,
+        privateName: task.hasOwnUserns ? taskName(task) : undefined,
         copyId: task.copyId,
       };
       const findImage = async (reference: string): Promise<ImageInfo> => {
@@ -195,7 +200,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     // Wait for both even if one fails, so that none continues in the background.
     const [[image, mounts, admitted], attachment] = await settleAll([
       imageAndMounts(),
-      this.#deps.network.attach(containerIdOf(task.id), networkingOf(task)),
+      this.#deps.network.attach(containerIdOf(task.id), networking),
     ]);
     const filesOwner = await filesOwnerOf(task, image, runtime.images);
     const files = await writeOwnFiles(this.#deps, task, spec, attachment, filesOwner);
@@ -212,10 +217,21 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const request = await this.complete(task, {
       ...base,
       ...admitted,
+      ...definedFields({ firstId: networking.firstId }),
       ...(filesOwner && { filesOwner }),
     });
     await this.#creations.run(() => runtime.containers.create(request), signal);
     this.#prepared.add(request.id);
+  }
+
+  async #networkingOf(task: Task): Promise<ContainerNetworking> {
+    const networking = networkingOf(task);
+    if (!task.hasOwnUserns) return networking;
+    // A rollback may have returned to a spec from before the swarm's default.
+    const obstacle = serviceObstacle(specOf(task), networking.kind === 'host');
+    if (obstacle !== undefined) throw cannotBePrivate(`task ${taskName(task)}`, obstacle);
+    const firstId = await this.#deps.runtime.containers.reserveIds(containerIdOf(task.id));
+    return { ...networking, firstId };
   }
 
   /** Adds what only a special kind of task has. */
@@ -229,7 +245,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     // A primary that starts again after a reboot may return as a replica.
     if (hasPrimaryCheck(task.spec)) this.#deps.onPrimaryCheck(task.id, false);
     // After a restart of the node, the namespace and the files on the tmpfs are gone.
-    const attachment = await network.attach(id, networkingOf(task));
+    const attachment = await network.attach(id, await this.#networkingOf(task));
     const owner = carriesFiles(task.spec)
       ? (await runtime.containers.inspect(id))?.request.filesOwner
       : undefined;

@@ -34,6 +34,7 @@ export async function writeOwnFiles(
 ): Promise<MountRequest[]> {
   const context = templateContextOf(task, deps.describeNode());
   const { containerId } = attachment;
+  const { firstId } = attachment.networking;
   const { taskFiles, dependencies, defaults = builtInDefaults } = deps;
   const fromNode = parseResolvConf(await taskFiles.readResolvConf());
   const dns = dnsWithDefaults(spec.dnsConfig, defaults);
@@ -53,5 +54,5 @@ export async function writeOwnFiles(
   const etc = await taskFiles.writeEtc(containerId, input, spec.readOnly ? 'ro' : 'rw');
   const secrets = dependencies.filesOf(spec, task.id, context);
   const trees = filesOwner ? treesOf(task, spec, filesOwner, dependencies) : [];
-  return [...(await taskFiles.secrets.write(containerId, secrets, trees)), ...etc];
+  return [...(await taskFiles.secrets.write(containerId, secrets, trees, firstId)), ...etc];
 }

@@ -2,6 +2,7 @@
  * The containers of a node, managed through containerd. All state is in containerd, so that after a
  * crash the next process sees the same containers in the same state.
  */
+
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { within } from '#lib/clock';
@@ -43,6 +44,7 @@ import { ContainerRoots } from '../files/container-roots.ts';
 import { ExecProcesses } from '../processes/exec-processes.ts';
 import { attach } from '../processes/main-process.ts';
 import { type OutputFiles, StalledOutput } from '../shims/stalled-output.ts';
+import { IdReservations } from '../userns/reservations.ts';
 import { mountOf } from './cgroup.ts';
 import { connectToPort } from './connect.ts';
 import { Creator } from './creator.ts';
@@ -80,6 +82,7 @@ export class ContainerdContainers implements Containers {
   readonly #processes: ExecProcesses;
   readonly #roots: ContainerRoots;
   readonly #sharedMemory: SharedMemory;
+  readonly #ids: IdReservations;
   readonly #snapshotter: string;
   /** A starting container keeps a processor busy: more at once would only delay each of them. */
   readonly #starts: Limiter;
@@ -96,6 +99,7 @@ export class ContainerdContainers implements Containers {
     this.#execs = new Limiter(execsMax, deps.clock);
     this.#snapshotter = options.snapshotter;
     this.#records = new RecordStore(deps.connection);
+    this.#ids = new IdReservations(this.#records);
     const sharedMemory = new SharedMemory(join(options.execRoot, 'shared-memory'));
     this.#sharedMemory = sharedMemory;
     const handleExit = (id: string, exit: ExitStatus): void => {
@@ -134,6 +138,10 @@ export class ContainerdContainers implements Containers {
     stalled.start(signal);
   }
 
+  reserveIds(id: string): Promise<number> {
+    return this.#ids.reserve(id);
+  }
+
   async create(request: ContainerRequest): Promise<void> {
     this.#mounts.set(request.id, await this.#creation.create(request));
   }
@@ -164,6 +172,8 @@ export class ContainerdContainers implements Containers {
   async remove(id: string, keptLogMs = 0): Promise<void> {
     await this.#removals.run(() => this.#ending.remove(id, keptLogMs));
     await this.#sharedMemory.release(id);
+    await this.#deps.mappedMounts.release(id);
+    this.#ids.release(id);
     this.#mounts.delete(id);
   }
 

@@ -21,6 +21,7 @@ import { mergeStopSignal } from '../../oci/command.ts';
 import { ignoredLimits } from '../../oci/limits.ts';
 import { readSecretEnv } from '../../oci/secret-env.ts';
 import { renderSpec, specJson } from '../../oci/spec.ts';
+import { inUserNamespace } from '../../oci/user-namespace.ts';
 import type { ContainerRequest } from '../../runtime/types.ts';
 import { type ContainersDeps, type ContainersOptions, runtimeName } from './deps.ts';
 import { fillPlainSnapshot } from './init-layer.ts';
@@ -60,13 +61,14 @@ export class Creator {
     const { images, mounts } = hasImages
       ? await this.#deps.imageMounts.resolve(request)
       : { images: [], mounts: request.mounts };
-    const spec = renderSpec({
+    const plain = renderSpec({
       request: { ...request, mounts },
       image: image.config,
       users,
       info: this.#deps.info,
       cgroupParent: this.#options.cgroupParent,
     });
+    const spec = inUserNamespace(plain, request, this.#deps.mappedMounts.folderOf(request.id));
     for (const warning of ignoredLimits(request.resources, this.#deps.info)) {
       this.#deps.logger.warn(warning, { container: request.name });
     }
@@ -139,7 +141,9 @@ export class Creator {
   ): Promise<void> {
     const { request, images } = record;
     const imageLabels = images === undefined ? {} : this.#deps.imageMounts.labels(images);
-    const options = Options.encode(Options.create({ binaryName }));
+    // Only the owner of the output's pipes can open them again, as programs do with /dev/stdout.
+    const { firstId = 0 } = request;
+    const options = Options.encode(Options.create({ binaryName, ioUid: firstId, ioGid: firstId }));
     const container = createContainer({
       id: request.id,
       image: request.image,

@@ -14,6 +14,7 @@ import type { NodeRuntimes } from '../runtimes/node-runtimes.ts';
 import type { ShimExits } from '../shims/shim-exits.ts';
 import type { ShimGroups } from '../shims/shim-groups.ts';
 import type { BundlePlaces } from '../shims/stray-bundles.ts';
+import type { MappedMounts } from '../userns/mapped-mounts.ts';
 import type { CgroupMounts } from './cgroup.ts';
 import type { ImageMounts } from './image-mounts.ts';
 import type { ImageUsers } from './users.ts';
@@ -33,6 +34,7 @@ export interface ContainersDeps extends Omit<LoadDeps, 'snapshotter'> {
   readonly users: ImageUsers;
   readonly runtimes: Pick<NodeRuntimes, 'choose'>;
   readonly imageMounts: ImageMounts;
+  readonly mappedMounts: MappedMounts;
   readonly views: ImageViews;
   readonly layerChecks: LayerChecks;
   readonly logs: LogCollector;

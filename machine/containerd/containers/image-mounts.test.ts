@@ -93,7 +93,11 @@ test('image mounts: a container → views as long as it exists, mounted only whi
     });
     await images.create(resolved.images);
     await images.create(resolved.images);
-    await images.whileMounted(resolved.images, async () => calls.push('work'));
+    await images.whileMounted(
+      resolved.images,
+      (mounts) => mounts,
+      async () => calls.push('work'),
+    );
     await images.remove(resolved.images);
     await images.remove(resolved.images);
     assert.deepEqual(calls, [

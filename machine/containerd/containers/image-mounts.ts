@@ -13,6 +13,7 @@ import { resolveInside } from '../../images/inside.ts';
 import type { LayerChecks } from '../../images/layer-checks.ts';
 import type { ImageViews } from '../../images/view.ts';
 import type { ContainerRequest, MountRequest } from '../../runtime/types.ts';
+import type { MapLayers } from '../userns/mapped-mounts.ts';
 import type { ImageMount } from './record.ts';
 
 export interface ImageMountsDeps {
@@ -100,13 +101,17 @@ export class ImageMounts {
   }
 
   /** Keeps the images mounted on the node during `work`. */
-  async whileMounted<T>(images: readonly ImageMount[], work: () => Promise<T>): Promise<T> {
+  async whileMounted<T>(
+    images: readonly ImageMount[],
+    mapLayers: MapLayers,
+    work: () => Promise<T>,
+  ): Promise<T> {
     const [image, ...others] = images;
     if (image === undefined) return work();
     await this.#deps.layerChecks.ensure(image.chainId);
-    const mounts = await this.#view(image);
+    const mounts = mapLayers(await this.#view(image));
     return this.#deps.views.whileMounted(mounts, image.point, () =>
-      this.whileMounted(others, work),
+      this.whileMounted(others, mapLayers, work),
     );
   }
 

@@ -3,10 +3,13 @@
  * its request is restartable or its exit is unknown. The start is recorded while the task is being
  * created, so that after a power failure the container counts as one that ran.
  */
+
 import { hasCode, isShoalError, ShoalError } from '#lib/errors';
 import { createFifos } from '#lib/linux/files';
+import { readKernelFile } from '#lib/linux/kernel-files';
 import { noLogDriver } from '#model/logging/log-driver';
 import { TaskError } from '#model/reasons/task';
+import { idCount } from '#model/userns/ids';
 import { Status } from '#proto/gen/containerd/task-types';
 import type { Mount } from '#proto/gen/containerd/types';
 import { runtimeReason } from '../../containerd-client/errors.ts';
@@ -14,6 +17,7 @@ import { stdinPath } from '../../logs/container-log.ts';
 import { needsRunSpec } from '../../oci/run-spec.ts';
 import { isFifo } from '../../pipes/fifo.ts';
 import type { ContainerRequest } from '../../runtime/types.ts';
+import type { MapLayers } from '../userns/mapped-mounts.ts';
 import type { ContainersDeps } from './deps.ts';
 import type { ExitWatcher } from './exit-watcher.ts';
 import { type ContainerRecord, exitLabel, startedLabel } from './record.ts';
@@ -64,6 +68,14 @@ function usesPipes({ tty, openStdin, isRestartable }: ContainerRequest, hasClien
   return hasClients || (tty && (openStdin || isRestartable === true));
 }
 
+/** Throws unless the process is in the user namespace that its container has asked for. */
+function requireOwnIds({ name, firstId }: ContainerRequest, pid: number): void {
+  if (firstId === undefined) return;
+  const map = readKernelFile(`/proc/${pid}/uid_map`).trim().split(/\s+/).join();
+  if (map === `0,${firstId},${idCount}`) return;
+  throw new ShoalError('failed_precondition', `${name} did not get its own user namespace`);
+}
+
 export interface StarterDeps extends ContainersDeps {
   storeRunSpec(request: ContainerRequest): Promise<void>;
 }
@@ -111,7 +123,7 @@ export class Starter {
     // Wait before the process starts, so that its exit cannot be missed.
     this.#exits.follow(id);
     try {
-      await this.#checkSubpaths(record);
+      await this.#checkCreated(record);
       const { tasks } = this.#deps.connection.clients;
       const start = tasks.start({ containerId: id, execId: '' }, { deadlineMs: startDeadlineMs });
       const started = await this.#records.starting(id, start);
@@ -124,11 +136,15 @@ export class Starter {
     }
   }
 
-  async #checkSubpaths(record: ContainerRecord): Promise<void> {
+  /** Checks what the runtime has made, before the container's own program runs. */
+  async #checkCreated(record: ContainerRecord): Promise<void> {
+    const { request } = record;
     const mounts = subpathMountsOf(record);
-    if (mounts.length === 0) return;
-    const task = await this.#records.task(record.request.id);
-    if (task !== undefined) await requireOwnSubpaths(`/proc/${task.pid}/root`, mounts);
+    if (mounts.length === 0 && request.firstId === undefined) return;
+    const task = await this.#records.task(request.id);
+    if (task === undefined) return;
+    requireOwnIds(request, task.pid);
+    await requireOwnSubpaths(`/proc/${task.pid}/root`, mounts);
   }
 
   /** A failure here leaves the state of the container as it is. */
@@ -199,7 +215,8 @@ export class Starter {
     record: ContainerRecord,
     rootfs: readonly Mount[],
   ): Promise<PromiseSettledResult<unknown>> {
-    const { connection, imageMounts, logs, forwarders, clock, shimGroups } = this.#deps;
+    const { connection, imageMounts, mappedMounts, logs, forwarders, clock, shimGroups } =
+      this.#deps;
     const { id, tty, openStdin, log } = record.request;
     const files = await logs.create(id);
     let paths = log?.driver === noLogDriver ? { stdout: '/dev/null', stderr: '/dev/null' } : files;
@@ -210,7 +227,6 @@ export class Starter {
     const startedAt = new Date(clock.now()).toISOString();
     const request = {
       containerId: id,
-      rootfs,
       stdin,
       stdout: paths.stdout,
       stderr: tty ? '' : paths.stderr,
@@ -220,20 +236,33 @@ export class Starter {
       taskApiAddress: '',
       taskApiVersion: 0,
     };
-    const create = () =>
+    const create = (mapLayers: MapLayers) =>
       shimGroups.create(record, (runtimePath) =>
         connection.clients.tasks.create(
-          { ...request, runtimePath },
+          { ...request, rootfs: mapLayers(rootfs), runtimePath },
           { deadlineMs: startDeadlineMs },
         ),
       );
-    const creating =
-      record.images === undefined ? create() : imageMounts.whileMounted(record.images, create);
+    const mapping = {
+      request: record.request,
+      root: rootfs,
+      netnsPath: await this.#netnsOf(record),
+    };
+    const creating = mappedMounts.whileMapped(mapping, (mapLayers) =>
+      imageMounts.whileMounted(record.images ?? [], mapLayers, () => create(mapLayers)),
+    );
     const marking = this.#records.mark(id, startedLabel, startedAt);
     const following = logs.follow(id, log).then(() => forwarders.follow(id, log));
     const [created, marked] = await Promise.allSettled([creating, marking, following]);
     if (marked.status === 'rejected') throw marked.reason;
     return created;
+  }
+
+  /** The network namespace of this run, which may be that of another container. */
+  async #netnsOf({ request }: ContainerRecord): Promise<string | undefined> {
+    if (request.firstId === undefined) return undefined;
+    const { namespaces = [] } = (await this.#records.observe(request.id))?.spec().linux ?? {};
+    return namespaces.find(({ type }) => type === 'network')?.path;
   }
 
   /** Clears the start mark after a failed start, so that the container can be started again. */

@@ -63,7 +63,7 @@ export async function requireOwnSubpaths(
  */
 export async function lastSubpathsOf(
   requested: readonly MountRequest[],
-  started: readonly OciMount[],
+  started: readonly Pick<OciMount, 'destination' | 'source'>[],
 ): Promise<MountRequest[]> {
   const found: MountRequest[] = [];
   for (const { volumeRoot: _, ...mount } of requested) {

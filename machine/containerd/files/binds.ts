@@ -18,6 +18,8 @@ export interface Binds {
   readonly mountPoint: string;
   /** The path of the mount namespace. */
   readonly namespace: string;
+  /** The owner of new mount points, if not the node's root. */
+  readonly firstId?: number | undefined;
 }
 
 export interface BindsReport {
@@ -58,7 +60,7 @@ export async function bindAllInChild(
  */
 export async function bindAll(
   root: FileHandle,
-  { mounts, mountPoint, namespace }: Binds,
+  { mounts, mountPoint, namespace, firstId }: Binds,
 ): Promise<readonly string[]> {
   const paths: string[] = [];
   for (const { destination, source, options, type } of mounts) {
@@ -67,7 +69,7 @@ export async function bindAll(
       paths.push(posix.normalize(destination));
       continue;
     }
-    const path = await makeTarget(root, destination, stats.isDirectory());
+    const path = await makeTarget(root, destination, stats.isDirectory(), firstId);
     const target = `${mountPoint}${path}`;
     paths.push(path);
     await bindIn(namespace, { source, target, isReadOnly: options.includes('ro') });
@@ -80,10 +82,11 @@ async function makeTarget(
   root: FileHandle,
   destination: string,
   isDirectory: boolean,
+  ownerId: number | undefined,
 ): Promise<string> {
   const path = toBytes(destination);
   if (isDirectory) {
-    const made = await makeDirectories(root, path, mountPointMode);
+    const made = await makeDirectories(root, path, mountPointMode, ownerId);
     await made.close();
     return fromBytes(made.path);
   }
@@ -91,9 +94,10 @@ async function makeTarget(
   await found.close();
   if (found.stats === undefined) {
     const { dir, base } = posix.parse(found.path);
-    const parent = await makeDirectories(root, dir, mountPointMode);
+    const parent = await makeDirectories(root, dir, mountPointMode, ownerId);
     try {
-      await (await open(entryPath(parent.directory, base), 'ax', mountPointMode)).close();
+      await using file = await open(entryPath(parent.directory, base), 'ax', mountPointMode);
+      if (ownerId !== undefined) await file.chown(ownerId, ownerId);
     } finally {
       await parent.close();
     }

@@ -15,6 +15,8 @@ export interface ComparedTrees {
   readonly written: FileHandle | undefined;
   /** Paths that the runtime has created, such as the targets of mounts. */
   readonly mountPaths: ReadonlySet<string>;
+  /** How much higher the owners in `current` are than those in the image. */
+  readonly firstId?: number | undefined;
 }
 
 async function namesIn(directory: FileHandle | undefined): Promise<readonly string[]> {
@@ -22,8 +24,9 @@ async function namesIn(directory: FileHandle | undefined): Promise<readonly stri
   return (await readdir(entryPath(directory, '.'), 'latin1')).sort();
 }
 
-function differs(a: Stats, b: Stats): boolean {
-  if (a.mode !== b.mode || a.uid !== b.uid || a.gid !== b.gid || a.rdev !== b.rdev) return true;
+function differs(a: Stats, b: Stats, firstId = 0): boolean {
+  if (a.uid !== b.uid + firstId || a.gid !== b.gid + firstId) return true;
+  if (a.mode !== b.mode || a.rdev !== b.rdev) return true;
   return !a.isDirectory() && (a.mtimeMs !== b.mtimeMs || a.size !== b.size);
 }
 
@@ -45,7 +48,7 @@ async function enter(
   try {
     const current = (await openIn(trees.current)) ?? trees.current;
     const [image, written] = [await openIn(trees.image), await openIn(trees.written)];
-    return { current, image, written, mountPaths: trees.mountPaths, close };
+    return { ...trees, current, image, written, close };
   } catch (error) {
     await close();
     throw error;
@@ -71,7 +74,7 @@ export async function* changesOf(trees: ComparedTrees, path = ''): AsyncGenerato
     const inside = stats.isDirectory() ? changesIn(trees, name, at) : undefined;
     const first = await inside?.next();
     const hasChanges = first?.done === false;
-    if (before === undefined || hasChanges || differs(stats, before)) {
+    if (before === undefined || hasChanges || differs(stats, before, trees.firstId)) {
       yield { path: fromBytes(at), kind: before === undefined ? 'added' : 'changed' };
     }
     if (first?.done === false && inside !== undefined) {

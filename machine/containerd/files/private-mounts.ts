@@ -2,12 +2,12 @@
  * Mounts in a mount namespace of their own. No other program sees them, and the kernel removes them
  * with the last descriptor, even after a crash of this process.
  */
-import { once } from 'node:events';
 import { constants } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { ShoalError } from '#lib/errors';
+import { explain, ShoalError } from '#lib/errors';
 import { mustRun, ProgramFailure } from '#lib/process/run';
-import { type Child, smallJob, startProgram } from '#lib/process/start';
+import { smallJob } from '#lib/process/start';
+import { withUnshared } from '#lib/process/unshare';
 
 /** A mount takes milliseconds, unless the server of a remote file system is silent. */
 const mountJob = { ...smallJob, deadlineMs: 10_000 };
@@ -44,15 +44,9 @@ export class PrivateMounts {
   /** Mounts at `point`, which may be the same directory for all namespaces. Errors: unavailable. */
   static async open({ folder, args }: FirstMount, point: string): Promise<PrivateMounts> {
     // Mounts that the node removes meanwhile disappear here, too, but not the other way round.
-    // cat keeps the namespace until its descriptors are open.
-    const child = startProgram(['unshare', '--mount', '--propagation', 'slave', '--', 'cat'], {
-      ...mountJob,
-      cwd: folder,
-      stdio: ['pipe', 'pipe', 'pipe'],
-    });
-    try {
-      await echoed(child);
-      const process = `/proc/${child.process.pid}`;
+    const options = ['--mount', '--propagation', 'slave'];
+    const mountIn = async (pid: number): Promise<PrivateMounts> => {
+      const process = `/proc/${pid}`;
       await mount([`--mount=${process}/ns/mnt`, `--wd=${process}/cwd`], [...args, point]);
       const namespace = await open(`${process}/ns/mnt`, 'r');
       try {
@@ -62,11 +56,10 @@ export class PrivateMounts {
         await namespace.close();
         throw error;
       }
-    } finally {
-      child.stdin.end();
-      // A failed start was thrown above.
-      await child.ended.catch(() => undefined);
-    }
+    };
+    return withUnshared(options, mountIn, folder).catch((error: unknown) => {
+      throw cannotMount(error);
+    });
   }
 
   /** Other processes can enter the namespace by this path. */
@@ -86,33 +79,20 @@ export function bindIn(
   { source, target, isReadOnly }: BindMount,
 ): Promise<void> {
   const options = `rbind,${safeOptions}${isReadOnly ? ',ro' : ''}`;
-  return mount([`--mount=${namespace}`], ['-o', options, '--', source, target]);
+  return mount([`--mount=${namespace}`], ['-o', options, '--', source, target]).catch(
+    (error: unknown) => {
+      throw cannotMount(error);
+    },
+  );
 }
 
 /** Runs mount(8) in another namespace. `place` has the options for nsenter(1). */
 async function mount(place: readonly string[], args: readonly string[]): Promise<void> {
-  try {
-    await mustRun(['nsenter', ...place, '--', 'mount', ...args], mountJob);
-  } catch (cause) {
-    throw cannotMount(cause instanceof ProgramFailure ? cause.result.stderr : '', cause);
-  }
+  await mustRun(['nsenter', ...place, '--', 'mount', ...args], mountJob);
 }
 
-/** Resolves once cat answers. Before that, the process may still be in the node's namespace. */
-async function echoed(child: Child): Promise<void> {
-  let reason = '';
-  child.stderr.on('data', (chunk: Buffer) => {
-    reason += chunk.toString();
-  });
-  child.stdin.write('\n');
-  const failed = child.ended.then(
-    () => Promise.reject(cannotMount(reason, undefined)),
-    (cause: unknown) => Promise.reject(cannotMount('', cause)),
-  );
-  await Promise.race([once(child.stdout, 'data'), failed]);
-}
-
-function cannotMount(output: string, cause: unknown): ShoalError {
+function cannotMount(cause: unknown): ShoalError {
+  const output = cause instanceof ProgramFailure ? cause.result.stderr : explain(cause);
   const [line = ''] = output.trim().split('\n');
   const reason = line || 'mount did not answer';
   const message = `the files of the container cannot be mounted: ${reason}`;

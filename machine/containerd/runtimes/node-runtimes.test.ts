@@ -20,12 +20,13 @@ async function node(
   const folder = await mkdtemp(join(tmpdir(), 'shoal-runtimes-'));
   t.after(() => rm(folder, { recursive: true }));
   const [clock, conditions] = [new FakeClock(), new NodeConditions({ log: nullLogger })];
-  const kernel = { refusal: '', trials: 0, version: '1.21' };
+  const kernel = { refusal: '', trials: 0, version: '1.21', userns: '' };
   const runtimes = new NodeRuntimes(
     { configured, defaultName },
     {
       ...{ clock, conditions, cgroupVersion, hasAppArmor: true, searchPath: folder },
       binaryOf: async (path, args) => [path, ...args].join(' '),
+      probeUserns: async () => kernel.userns,
       tryRuntime: async () => {
         kernel.trials++;
         if (kernel.refusal !== '') throw new Error(kernel.refusal);

@@ -9,11 +9,18 @@ import { delimiter, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '#lib/clock';
-import { ShoalError } from '#lib/errors';
+import { explain, ShoalError } from '#lib/errors';
 import { findPackageManager } from '#lib/process/install';
 import { isAtLeast, ProgramFinder } from '#lib/program-finder';
 import { nodeCondition } from '#model/node/conditions';
-import { chooseRuntime, fastRuntime, plainRuntime } from '#model/service/runtimes';
+import {
+  chooseRuntime,
+  fastRuntime,
+  forUserNamespace,
+  isNativeRuntime,
+  plainRuntime,
+} from '#model/service/runtimes';
+import { hostAdvice } from '#model/userns/obstacles';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import { isOwnProfile } from '../../oci/seccomp.ts';
 import type {
@@ -33,6 +40,8 @@ const retryMsMax = 3_600_000;
  * of `exec` no process group of its own, or hang on its terminal.
  */
 const crunVersionMin = '1.21';
+/** Some older versions give the node's /dev/null to the root of a user namespace. */
+const crunUsernsVersionMin = '1.28';
 
 export interface NodeRuntimesDeps {
   readonly clock: Clock;
@@ -43,6 +52,8 @@ export interface NodeRuntimesDeps {
   /** Returns the program that containerd runs, which adds the arguments. */
   binaryOf(path: string, args: readonly string[]): Promise<string>;
   tryRuntime(name: string, binary: string): Promise<TrialResult>;
+  /** Returns why the node cannot give containers user namespaces, or an empty string. */
+  probeUserns(): Promise<string>;
 }
 
 interface Trial extends TrialResult {
@@ -59,7 +70,7 @@ interface Candidate extends ConfiguredRuntime {
   trial?: Trial;
 }
 
-type Examined = Omit<OciRuntime, 'isDefault'>;
+type Examined = Omit<OciRuntime, 'isDefault' | 'usernsProblem'>;
 
 const plain: Examined = {
   name: plainRuntime,
@@ -68,10 +79,6 @@ const plain: Examined = {
   problem: '',
   runsWasm: false,
 };
-
-function withDefault(runtimes: readonly Examined[], name: string): readonly OciRuntime[] {
-  return runtimes.map((one) => ({ ...one, isDefault: one.name === name }));
-}
 
 /** Changes when a library such as WasmEdge is installed or removed. */
 function librariesStamp(): number {
@@ -100,6 +107,7 @@ export class NodeRuntimes implements OciRuntimes {
   #known: readonly OciRuntime[];
   #fallbackReason = '';
   #hasLooked = false;
+  #userns = { problem: 'the node has not tried them yet', pauseMs: 0, retryAtMs: -Infinity };
   #looking: Promise<void> | undefined;
 
   constructor({ configured, defaultName }: RuntimeSettings, deps: NodeRuntimesDeps) {
@@ -115,7 +123,7 @@ export class NodeRuntimes implements OciRuntimes {
       const finder = new ProgramFinder(paths, async (path) => ({ path, version: ++version }));
       return { ...one, finder, isWanted: configured.includes(one) || one.name === defaultName };
     });
-    this.#known = withDefault([plain], defaultName || plainRuntime);
+    this.#known = this.#described([plain], defaultName || plainRuntime);
     deps.conditions?.expect('runtime', 'runtime');
   }
 
@@ -150,6 +158,16 @@ export class NodeRuntimes implements OciRuntimes {
 
   /** Errors: failed_precondition. */
   async choose(request: ContainerRequest, isModule: boolean): Promise<OciRuntime> {
+    if (request.firstId === undefined) return this.#choose(request, isModule);
+    if (this.#userns.problem !== '') await this.look();
+    const usual = await this.#choose(request, isModule);
+    const chosen = forUserNamespace(this.#known, usual, isModule || Boolean(request.runtime));
+    if (typeof chosen !== 'string') return chosen;
+    const message = `container ${request.name} needs its own user namespace, but on this node ${chosen}`;
+    throw new ShoalError('failed_precondition', `${message}; or ${hostAdvice}`);
+  }
+
+  async #choose(request: ContainerRequest, isModule: boolean): Promise<OciRuntime> {
     let { runtime: name = '' } = request;
     if (name === '' && this.#wantedName === '') {
       if (!isModule && isSafeOnlyWithRunc(request, this.#deps.hasAppArmor)) name = plainRuntime;
@@ -191,16 +209,45 @@ export class NodeRuntimes implements OciRuntimes {
     if (this.#deps.cgroupVersion === 1) return 'this node has cgroup v1';
     if (crun === undefined) return 'crun is not installed';
     if (crun.problem !== '') return `crun does not work (${crun.problem})`;
+    return this.#unlessCrunIs(crunVersionMin);
+  }
+
+  #unlessCrunIs(versionMin: string): string {
     const version =
       this.#candidates.find(({ name }) => name === fastRuntime)?.trial?.version ?? '0';
-    return isAtLeast(version, crunVersionMin) ? '' : `crun is older than ${crunVersionMin}`;
+    return isAtLeast(version, versionMin) ? '' : `crun is older than ${versionMin}`;
+  }
+
+  /** Another runtime is not tried with a user namespace, because it may be an old crun. */
+  #described(runtimes: readonly Examined[], defaultName: string): readonly OciRuntime[] {
+    return runtimes.map((one) => {
+      const ofCrun = one.name === fastRuntime ? this.#unlessCrunIs(crunUsernsVersionMin) : '';
+      const own = isNativeRuntime(one.name)
+        ? ofCrun
+        : `${one.name} is not known to be safe with one`;
+      const usernsProblem = this.#userns.problem || (own && `${own}: use runc`);
+      return { ...one, isDefault: one.name === defaultName, usernsProblem };
+    });
+  }
+
+  async #probeUserns(): Promise<void> {
+    const { clock, probeUserns } = this.#deps;
+    if (this.#userns.problem === '' || clock.monotonic() < this.#userns.retryAtMs) return;
+    const problem = await probeUserns().catch(explain);
+    const pauseMs = Math.min(2 * this.#userns.pauseMs || retryMsMin, retryMsMax);
+    this.#userns = { problem, pauseMs, retryAtMs: clock.monotonic() + pauseMs };
   }
 
   async #look(): Promise<void> {
+    const probing = this.#probeUserns();
     const examined = await Promise.all(this.#candidates.map((one) => this.#examine(one)));
+    await probing;
     const all = [plain, ...examined.filter((one) => one !== undefined)];
     const objection = this.#objectionTo(all.find(({ name }) => name === fastRuntime));
-    const known = withDefault(all, this.#wantedName || (objection ? plainRuntime : fastRuntime));
+    const known = this.#described(
+      all,
+      this.#wantedName || (objection ? plainRuntime : fastRuntime),
+    );
     this.#fallbackReason = this.#wantedName === '' ? objection : '';
     this.#hasLooked = true;
     if (!isDeepStrictEqual(known, this.#known)) this.#known = known;

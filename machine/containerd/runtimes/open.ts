@@ -1,4 +1,5 @@
 /** Connects the node's runtimes to its programs and its disk. */
+
 import { join } from 'node:path';
 import { sh } from '#lib/process/script';
 import type { Random } from '#lib/random';
@@ -6,6 +7,7 @@ import { quote } from '#lib/text/shell-quote';
 import type { RuntimeSettings } from '../../runtime/oci-runtimes.ts';
 import { type CgroupMounts, killCgroup } from '../containers/cgroup.ts';
 import { installScript } from '../scripts.ts';
+import { probeUserNamespaces } from '../userns/probe.ts';
 import { NodeRuntimes, type NodeRuntimesDeps } from './node-runtimes.ts';
 import { type TrialPlace, tryRuntime } from './trial.ts';
 
@@ -30,6 +32,7 @@ export function openRuntimes(
     cgroupVersion: deps.cgroups.version,
     hasAppArmor: place.info.appArmorProfile !== undefined,
     binaryOf: async (path, args) => (args.length === 0 ? path : scriptOf(folder, [path, ...args])),
+    probeUserns: () => probeUserNamespaces(join(folder, 'trial-userns')),
     tryRuntime: async (name, binary) => {
       const id = `trial-${Buffer.from(deps.random.bytes(8)).toString('hex')}`;
       try {

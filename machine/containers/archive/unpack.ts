@@ -39,6 +39,7 @@ import {
 import { newId } from '#lib/ids';
 import { systemRandom } from '#lib/random';
 import { ignoreRejection } from '#lib/signal';
+import { idCount, tooHigh } from '#model/userns/ids';
 import type { ContainerRoot } from '../../runtime/types.ts';
 import { fileError } from './file-errors.ts';
 import { makeNode, removeDirectory } from './node-files.ts';
@@ -91,6 +92,8 @@ class Unpacker {
   readonly #root: FileHandle;
   readonly #mountPaths: readonly string[];
   readonly #options: UnpackOptions;
+  /** Set if the container has its own user namespace. */
+  readonly #firstId: number | undefined;
   /** The directory of the last entry: the next one is usually in the same. */
   #last: { readonly path: string; readonly place: Place } | undefined;
   /** Files that are written, but do not have their attributes yet. */
@@ -100,10 +103,11 @@ class Unpacker {
   /** A directory of each file system that must be synced, by device. A target may contain mounts. */
   readonly #written = new Map<number, FileHandle>();
 
-  constructor({ directory, mountPaths }: ContainerRoot, options: UnpackOptions) {
+  constructor({ directory, mountPaths, ids }: ContainerRoot, options: UnpackOptions) {
     this.#root = directory;
     this.#mountPaths = mountPaths.map((path) => `${toBytes(path)}/`);
     this.#options = options;
+    this.#firstId = ids?.firstId;
   }
 
   async add(header: Header, body: Body): Promise<void> {
@@ -115,6 +119,7 @@ class Unpacker {
       const message = `${shown} is a sparse file: ${advice}. The files after it were not copied`;
       throw new ShoalError('invalid_argument', message);
     }
+    this.#requireMappedOwner(name, header);
     const directory = await this.#openParent(posix.dirname(name));
     const base = posix.basename(name);
     const { keepsNewer = false } = this.#options;
@@ -134,6 +139,17 @@ class Unpacker {
     }
     if (isFile) return this.#replace(directory, base, header, body);
     await this.#create(directory, name, header, isDirectory);
+  }
+
+  #requireMappedOwner(name: string, header: Header): void {
+    if (this.#firstId === undefined) return;
+    const { uid, gid } = this.#attributesOf(header);
+    if (Math.max(uid, gid) - this.#firstId < idCount) return;
+    const reason = `the owner of ${fromBytes(name)} ${tooHigh}, the last id of the container's user namespace`;
+    throw new ShoalError(
+      'invalid_argument',
+      `${reason}: give the files another owner, and copy them again`,
+    );
   }
 
   #isCurrent(existing: Stats | undefined, header: Header): boolean {
@@ -205,13 +221,24 @@ class Unpacker {
     const archived = { uid: Number(pax?.uid ?? uid), gid: Number(pax?.gid ?? gid) };
     const modified = pax?.mtime === undefined ? mtime : new Date(Number(pax.mtime) * 1000);
     const { owner = archived } = this.#options;
-    return { ...owner, mode: mode & 0o7777, modified: modified ?? new Date(0) };
+    const firstId = this.#firstId ?? 0;
+    return {
+      uid: owner.uid + firstId,
+      gid: owner.gid + firstId,
+      mode: mode & 0o7777,
+      modified: modified ?? new Date(0),
+    };
   }
 
   async #openParent(path: string): Promise<FileHandle> {
     if (this.#last?.path === path) return this.#last.place.directory;
     await this.#closeLast();
-    const place = await makeDirectories(this.#root, this.#fullPath(path), impliedMode);
+    const place = await makeDirectories(
+      this.#root,
+      this.#fullPath(path),
+      impliedMode,
+      this.#firstId,
+    );
     this.#last = { path, place };
     if (this.#options.isDurable) await this.#noteFileSystem(place.directory);
     return place.directory;

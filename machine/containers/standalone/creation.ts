@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { ShoalError } from '#lib/errors';
+import { definedFields } from '#lib/objects';
 import { refusedAs } from '#model/reasons/refusals';
 import type { ImageGate } from '../../images/signatures/gate.ts';
 import type { ImageInfo } from '../../images/types.ts';
@@ -133,6 +134,7 @@ export function containerRequestOf(
     oomScoreAdj: request.oomScoreAdj,
     netnsPath: netnsPathOf(options, id, place.kind),
     ...request.access,
+    ...definedFields({ firstId: record.firstId }),
     ...(request.shmBytes ? { shmBytes: request.shmBytes } : {}),
     isRestartable: true,
   };
@@ -162,6 +164,7 @@ export async function createContainer(
     volumeDriver: request.volumeDriver,
     taskId: record.id,
     context: undefined,
+    privateName: record.firstId === undefined ? undefined : record.name,
   };
   const mounts = await prepareMounts(input, mountDepsOf(image, deps, signal, findImage));
   const wanted = containerRequestOf(

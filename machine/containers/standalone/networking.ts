@@ -248,6 +248,7 @@ export class Networking {
     await node.network.attach(record.id, {
       taskId: '',
       kind,
+      firstId: record.firstId,
       networks: [],
       ...this.#reachOf(record, node),
       nameservers: dns.nameservers,

@@ -47,9 +47,10 @@ import {
   type StandaloneRequest,
   type WantedNetwork,
 } from './types.ts';
+import { idsFor, type UsernsDeps } from './userns.ts';
 import type { WaitCondition } from './waits.ts';
 
-export interface StandaloneDeps extends ContainerReconcilerDeps, CreationDeps {
+export interface StandaloneDeps extends ContainerReconcilerDeps, CreationDeps, UsernsDeps {
   readonly conditions?: Pick<NodeConditions, 'set'>;
   readonly random: Random;
   readonly networks: Pick<Networks, 'watch'>;
@@ -209,7 +210,8 @@ export class Standalone {
     place.networks.forEach(refuseBridgeSettings);
     const id = request.original?.id ?? newContainerId(random);
     return this.#withName(id, request.name, async (name) => {
-      const record = recordOf(id, name, { ...request, place }, this.#options);
+      const ids = await idsFor(id, name, request, this.#deps);
+      const record = { ...recordOf(id, name, { ...request, place }, this.#options), ...ids };
       await this.#mutex.run(id, async () => {
         if (request.original && (this.has(id) || (await runtime.containers.inspect(id)))) {
           throw new ShoalError('already_exists', `a container with the id ${id} exists already`);

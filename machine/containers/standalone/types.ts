@@ -82,6 +82,8 @@ export interface StandaloneRequest extends ContainerSettings {
   /** Mounts of other containers, with targets that `mounts` does not have. */
   readonly borrowedMounts?: readonly MountRequest[];
   readonly access?: NodeAccess;
+  /** Absent for the swarm's default. */
+  readonly userns?: 'private' | 'host';
   readonly place: NetworkSettings;
   readonly restart: RestartPolicy;
   /** Remove the container and its anonymous volumes when it has ended. */
@@ -104,6 +106,8 @@ export interface StandaloneRecord {
   readonly restart: RestartPolicy;
   readonly autoRemove: boolean;
   readonly stopGraceMs: number;
+  /** Set if it has its own user namespace: the id that its root has on the node. */
+  readonly firstId?: number;
   /** `up`: it should run, or its policy will restart it. `stopping`: it is being stopped. */
   readonly phase: 'down' | 'up' | 'stopping';
   /**

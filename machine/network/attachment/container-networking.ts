@@ -30,6 +30,8 @@ export interface ContainerNetworking {
   readonly taskId: string;
   /** `own`: own namespace. `host`: the node's namespace. `none`: only a loopback device. */
   readonly kind: 'own' | 'host' | 'none';
+  /** Set if the container has its own user namespace: the id that its root has on the node. */
+  readonly firstId?: number | undefined;
   /** Overlays and LANs, in the order of the spec. */
   readonly networks: readonly ContainerNetwork[];
   /** Whether the container is on internal networks only. */

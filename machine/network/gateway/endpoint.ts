@@ -91,7 +91,7 @@ function sandboxEnd(endpoint: Endpoint, settings: NetworkSettings): Part {
 }
 
 function containerPart(
-  { containerId, address: { v4, v6 }, device, prefixLength, pid }: Endpoint,
+  { containerId, address: { v4, v6 }, device, prefixLength, pid, firstId }: Endpoint,
   { namespacePrefix, planContainer }: EndpointSettings,
   hardware: string | undefined,
 ): Part {
@@ -112,7 +112,7 @@ function containerPart(
   const after = planContainer?.(namespace, device) ?? [];
   return {
     namespace,
-    creation: { pid },
+    creation: { pid, firstId },
     links,
     addresses: indexAddresses(addresses),
     routes: indexRoutes(routes),

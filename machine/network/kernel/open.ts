@@ -1,4 +1,5 @@
 /** The real kernel. Only whole nftables tables need a program; all else is a system call. */
+
 import { readdirSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import type { Clock } from '#lib/clock';
@@ -14,7 +15,9 @@ import {
 import { type ErrnoName, isErrno, SystemError } from '#lib/linux/native';
 import { withNetlink } from '#lib/linux/netlink';
 import { openSocket, type SocketAddress } from '#lib/linux/sockets';
+import { withUserNamespace } from '#lib/linux/user-namespaces';
 import { type CommandResult, type RunCommand, requireFinished } from '#lib/process/command';
+import { idRowOf } from '#model/userns/ids';
 import { Batches } from './batches.ts';
 import { changeConnections } from './connections.ts';
 import { describeOperation } from './describe.ts';
@@ -162,7 +165,7 @@ class LinuxKernel implements Kernel {
   ): Promise<void> {
     switch (operation.kind) {
       case 'add-namespace':
-        return createNamespace(`${this.#directory}/${operation.name}`, operation.pid);
+        return addNamespace(`${this.#directory}/${operation.name}`, operation);
       case 'delete-namespace':
         return deleteNamespace(`${this.#directory}/${operation.name}`);
       case 'set-sysctls':
@@ -319,4 +322,13 @@ function refusalError(namespace: NamespaceName, { operation, error }: Refusal): 
   const code = isShoalError(error) ? error.code : isTransient ? 'unavailable' : 'internal';
   const message = `"${line.slice(0, quotedCharsMax)}" ${place}: ${error.message}`;
   return new ShoalError(code, message, { details: { reason: error.message } });
+}
+
+/** A container can mount /sys and configure its network only if its user namespace owns that. */
+function addNamespace(
+  path: string,
+  { pid, firstId }: Extract<Operation, { kind: 'add-namespace' }>,
+): Promise<void> {
+  if (pid !== undefined || firstId === undefined) return createNamespace(path, pid);
+  return withUserNamespace([idRowOf(firstId)], ['--net'], (made) => createNamespace(path, made));
 }

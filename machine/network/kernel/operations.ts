@@ -161,7 +161,12 @@ export type Operation =
   | RoutingOperation
   | ConnectionsOperation
   /** Creates a namespace, or with `pid` gives a name to that of a process. */
-  | { readonly kind: 'add-namespace'; readonly name: string; readonly pid?: number | undefined }
+  | {
+      readonly kind: 'add-namespace';
+      readonly name: string;
+      readonly pid?: number | undefined;
+      readonly firstId?: number | undefined;
+    }
   | { readonly kind: 'delete-namespace'; readonly name: string }
   | {
       readonly kind: 'set-sysctls';

@@ -43,6 +43,8 @@ export interface Part extends Partial<SandboxState> {
 export interface Creation {
   /** A process that is still in the namespace. If set, only the name is restored. */
   readonly pid?: number | undefined;
+  /** Makes it together with a user namespace, whose root has this id on the node. */
+  readonly firstId?: number | undefined;
   /** Run once, in the new namespace. */
   readonly steps?: readonly NetworkStep[];
   /** Called before a missing namespace is created, to close sockets in the previous one. */

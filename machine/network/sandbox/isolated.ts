@@ -33,11 +33,14 @@ export class IsolatedNamespaces {
   }
 
   /** Creates the container's namespace and resolves to its path. Idempotent. */
-  async attach(containerId: string): Promise<string> {
+  async attach(containerId: string, firstId?: number): Promise<string> {
     const name = this.#nameOf(containerId);
     if (!this.has(containerId)) {
       await this.#executor.submit(name, [
-        { namespace: undefined, operations: [{ kind: 'add-namespace', name }] },
+        {
+          namespace: undefined,
+          operations: [{ kind: 'add-namespace', name, ...(firstId && { firstId }) }],
+        },
       ]);
       this.#known.add(shortId(containerId));
     }

@@ -59,7 +59,10 @@ export function describePart(part: Part, observed: ObservedPart): string[] {
 /** With `mayHaveName`, a name that has no namespace behind it is deleted first. */
 export function planCreation({ namespace, creation }: Part, mayHaveName: boolean): NetworkStep[] {
   const name = must(namespace, "the node's namespace exists");
-  const operations: Operation[] = [{ kind: 'add-namespace', name, pid: creation?.pid }];
+  const { pid, firstId } = creation ?? {};
+  const operations: Operation[] = [
+    { kind: 'add-namespace', name, pid, ...(firstId && { firstId }) },
+  ];
   if (mayHaveName) operations.unshift({ kind: 'delete-namespace', name });
   return [{ namespace: undefined, operations }, ...(creation?.steps ?? [])];
 }

@@ -24,7 +24,15 @@ export const plainOciRuntimes: OciRuntimes = {
   defaultName: 'runc',
   fallbackReason: '',
   known: [
-    { name: 'runc', path: 'runc', binary: '', isDefault: true, problem: '', runsWasm: false },
+    {
+      name: 'runc',
+      path: 'runc',
+      binary: '',
+      isDefault: true,
+      problem: '',
+      runsWasm: false,
+      usernsProblem: '',
+    },
   ],
   isMissing: () => false,
   look: () => Promise.resolve(),

@@ -11,6 +11,7 @@ import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
 import { abortable } from '#lib/signal';
 import { sigkill, signalNumber } from '#model/kernel/signals';
+import { chooseRange } from '../../containerd/userns/ranges.ts';
 import { MemoryContent } from '../../images/content/testing/memory-content.ts';
 import { fullName, isIdOf, matchImages } from '../../images/match.ts';
 import { parseReference, referenceName } from '../../images/registry-client/reference.ts';
@@ -345,6 +346,7 @@ export class FakeRuntime implements Runtime {
 
   #createContainers(): Containers {
     return {
+      reserveIds: async (id) => chooseRange(id, new Set()) ?? 0,
       create: (request) => this.#create(request),
       start: async (id) => this.#start(id),
       wait: async (id, signal) => {

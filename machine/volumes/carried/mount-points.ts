@@ -46,12 +46,16 @@ export async function mountPointsIn(
  * The runtime cannot create it in a read-only mount, and Git keeps no empty folder. If this fails,
  * the runtime tries, too, and names the reason.
  */
-export async function createMountPoint(top: string, { path, mount }: MountPoint): Promise<void> {
+export async function createMountPoint(
+  top: string,
+  { path, mount }: MountPoint,
+  ownerId?: number,
+): Promise<void> {
   const root = await open(top);
   try {
     const source = mount.type === 'bind' ? await unlessMissing(stat(mount.source)) : undefined;
     const isFile = source?.isDirectory() === false;
-    const place = await makeDirectories(root, isFile ? posix.dirname(path) : path, 0o755);
+    const place = await makeDirectories(root, isFile ? posix.dirname(path) : path, 0o755, ownerId);
     try {
       if (isFile)
         await (await open(entryPath(place.directory, posix.basename(path)), 'wx')).close();

@@ -30,6 +30,7 @@ import { requireKeeper } from '../backups/keeper.ts';
 import { admit } from '../service/admission.ts';
 import { newService } from '../service/services.ts';
 import type { ControlDeps } from '../types.ts';
+import { keepingHostUserns } from '../userns.ts';
 import {
   refuseCopy,
   refuseEmptyVolumes,
@@ -168,7 +169,7 @@ function writesOf(
         cause: 'create',
         view: tx,
         deps,
-        spec,
+        spec: keepingHostUserns(tx, spec, source),
         stored: undefined,
         rights: undefined,
       });

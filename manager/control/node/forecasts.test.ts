@@ -69,6 +69,7 @@ async function swarm(managers: number, labels: Labels = {}): Promise<Fixture> {
       findPrograms: () => assert.fail(),
       measureRoom: () => assert.fail(),
       tryEncryption: () => assert.fail(),
+      listHostContainers: () => assert.fail(),
       findImage: ({ reference }) => findImage(id, reference),
     }),
   });

@@ -19,6 +19,7 @@ import { refuseBadRouteCertificate } from '../data/certificate-checks.ts';
 import { refuseBadUsers } from '../data/users-checks.ts';
 import { refuseAgainstPolicy } from '../policy.ts';
 import type { ControlDeps } from '../types.ts';
+import { refuseUnfitForUserns } from '../userns.ts';
 import { refuseMissingTarget } from './backup-target.ts';
 import { refuseOverCapacity } from './capacity.ts';
 import { refuseOpenCopy } from './copies.ts';
@@ -166,6 +167,11 @@ const rules = {
     field: `${container}.Labels`,
     check: ({ view, spec, stored }) => refuseAgainstPolicy(view, spec, stored?.spec),
     on: { create, update, restore, rollback, importing: true, sync: imported },
+  },
+  userns: {
+    field: `${container}.Labels`,
+    check: ({ view, spec, stored }) => refuseUnfitForUserns(view, spec, stored),
+    on: { create, update, restore, rollback: unlessAbort, importing: true, sync: imported },
   },
   routes: {
     field: route,

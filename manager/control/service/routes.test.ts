@@ -78,6 +78,7 @@ class Swarm {
       findPrograms: async () => ({ missing: [] }),
       measureRoom: () => assert.fail(),
       tryEncryption: () => assert.fail(),
+      listHostContainers: () => assert.fail(),
       checkTaskPorts: async ({ ports }) => {
         const open = this.openPorts;
         if (open === undefined) throw new Error('unknown method');

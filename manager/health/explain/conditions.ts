@@ -23,6 +23,7 @@ import { refusalOf } from '#model/node/conditions';
 import { isRebooting } from '#model/node/reboot';
 import { hasPrimaryCheck } from '#model/probes/primary';
 import { runtimeOf } from '#model/service/runtimes';
+import { hostAdvice } from '#model/userns/obstacles';
 import { nodeBoundSources } from '#model/volumes/node-bound';
 import { Annotations, type Node, NodeSpec, Placement, type Task, TaskSpec } from '#proto/gen/swarm';
 import { type Hint, hint, nodeName, type Scope, updateHint } from './finding.ts';
@@ -62,6 +63,7 @@ const descriptions: Readonly<Record<FilterName, Describe>> = {
   signatures: feature('has an image that needs a signature', 'Run a current shoald on'),
   platform,
   runtime,
+  userns,
   'host-port': hostPort,
   'max-replicas': maxReplicas,
 };
@@ -167,6 +169,14 @@ function runtime(scope: Scope, task: Task, filter: Filter): Words[] {
     hint(`On ${nodeName(scope, info.node)}: ${filter.lacks(info)}`),
   ];
   return [{ reason: name === '' ? 'needs WebAssembly' : `needs the runtime ${name}`, hints }];
+}
+
+function userns(scope: Scope, _task: Task, filter: Filter): Words[] {
+  const hints = (info: NodeInfo): Hint[] => [
+    hint(`On ${nodeName(scope, info.node)}: ${filter.lacks(info)}`),
+    hint(`Or ${hostAdvice}`),
+  ];
+  return [{ reason: 'needs its own user namespace', hints }];
 }
 
 function hostPort(scope: Scope, task: Task, filter: Filter): Words[] {

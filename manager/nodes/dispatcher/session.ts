@@ -6,6 +6,7 @@
 import { StreamWaiter } from '#lib/rpc/stream-waiter';
 import { allowedBy } from '#model/host-access/policy';
 import { rulesLabelOf } from '#model/images/signatures';
+import { isPrivateByDefault } from '#model/userns/mode';
 import type { Cluster, Node, SessionMessage, WeightedPeer } from '#proto/gen/swarm';
 import { SessionMessage as SessionMessageType } from '#proto/gen/swarm';
 import { AssignmentSet } from './assignment-set.ts';
@@ -89,12 +90,20 @@ export function sessionMessage(
   const rootCa = cluster?.rootCa?.caCert ?? new Uint8Array(0);
   const policy = { allowed: allowedBy(cluster?.spec?.annotations?.labels) };
   const rules = { policy, signatures: { rules: rulesLabelOf(cluster) } };
-  return SessionMessageType.create({ sessionId: session.id, node, managers, rootCa, ...rules });
+  const isUsernsPrivate = isPrivateByDefault(cluster);
+  return SessionMessageType.create({
+    sessionId: session.id,
+    node,
+    managers,
+    rootCa,
+    ...rules,
+    isUsernsPrivate,
+  });
 }
 
 /** The parts of a session message that an agent acts on, which exclude the node's own status. */
 export function fingerprint(message: SessionMessage): string {
-  const { node, managers, rootCa, policy, signatures } = message;
+  const { node, managers, rootCa, policy, signatures, isUsernsPrivate } = message;
   const info = {
     spec: node?.spec,
     role: node?.role,
@@ -104,6 +113,7 @@ export function fingerprint(message: SessionMessage): string {
     rootCa: Buffer.from(rootCa).toString('base64'),
     policy,
     signatures,
+    isUsernsPrivate,
   };
   return JSON.stringify(info);
 }

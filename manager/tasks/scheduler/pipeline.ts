@@ -35,7 +35,7 @@ import { platformFilter } from './filters/platform.ts';
 import { pluginFilter } from './filters/plugin.ts';
 import { aliveFilter, readyFilter } from './filters/ready.ts';
 import { resourceFilter } from './filters/resource.ts';
-import { runtimeFilter } from './filters/runtime.ts';
+import { runtimeFilter, usernsFilter } from './filters/runtime.ts';
 import type { NodeInfo } from './node-info.ts';
 
 /** In the order in which they are asked. Each returns undefined if it does not apply to the task. */
@@ -63,6 +63,7 @@ export const filterMakers = {
   signatures: signaturesFilter,
   platform: platformFilter,
   runtime: runtimeFilter,
+  userns: usernsFilter,
   'host-port': hostPortFilter,
   'max-replicas': maxReplicasFilter,
 } as const;

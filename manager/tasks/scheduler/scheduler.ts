@@ -9,6 +9,7 @@ import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { probes } from '#lib/metrics/probes';
+import { usernsLackOf } from '#manager/model/userns-nodes';
 import { LeaderLoop, type Planner } from '#manager/state/loop/leader-loop';
 import { mayStay, readHomes } from '#manager/state/places/homes';
 import { VolumeKeeper } from '#manager/state/places/keeper';
@@ -21,6 +22,7 @@ import { allowedIn, neededBy, policyObjection } from '#model/host-access/policy'
 import { occupies } from '#model/node/occupancy';
 import { statusFor } from '#model/reasons/task';
 import { isRehearsal } from '#model/rebuild/record';
+import { getsOwnUserns } from '#model/userns/mode';
 import { BlockedVolumes } from '#model/volumes/blocked';
 import {
   type Node,
@@ -184,6 +186,7 @@ export class Scheduler implements Planner {
       nodeId: step.nodeId,
       assignedGenericResources: step.generic,
       hostAccessAllowed: grantHostAccess(tx, task),
+      hasOwnUserns: grantUserns(tx, task, node),
       isIsolated: task.copyId !== '' || isRehearsal(tx),
       localVolumes: claimVolumes(tx, task, node),
       status: this.#status(task, {
@@ -228,6 +231,14 @@ function grantHostAccess(tx: WriteTx, task: Task): boolean {
   if (needed.length === 0) return false;
   const objection = policyObjection(needed, allowedIn(tx));
   if (objection !== undefined) throw new ShoalError('aborted', `task ${task.id}: ${objection}`);
+  return true;
+}
+
+/** Whether the task gets its own user namespace. Throws `aborted` if the node would not make it. */
+function grantUserns(tx: WriteTx, task: Task, node: Node): boolean {
+  if (!getsOwnUserns(task, tx.cluster.all()[0])) return false;
+  const lack = usernsLackOf(node, task.spec);
+  if (lack !== undefined) throw new ShoalError('aborted', `node ${node.id}: ${lack}`);
   return true;
 }
 

@@ -19,6 +19,8 @@ function takesTasks(node: Node): boolean {
 export class SwarmFacts {
   /** A Docker Engine would not apply them. */
   signatureRules: SignatureRules = noRules;
+  /** For its default user namespace. */
+  cluster: Cluster | undefined;
   #encrypts = false;
   /** The nodes that take tasks and can encrypt. */
   readonly #encrypting = new Set<string>();
@@ -33,6 +35,7 @@ export class SwarmFacts {
   }
 
   setCluster(cluster: Cluster | undefined): void {
+    this.cluster = cluster;
     this.signatureRules = rulesOf(cluster);
     this.#encrypts = publicTrafficOf(cluster) === 'encrypted';
   }

@@ -1,4 +1,5 @@
 /** Finds what the swarm uses now, and a manager that lacks the feature would break as the leader. */
+
 import type { Service } from '#proto/gen/swarm';
 import type { ClusterView } from '../../alerts/records.ts';
 import { stackCopies } from '../../copies/record.ts';
@@ -7,6 +8,7 @@ import { publicPathEnds, publicTrafficOf } from '../../network/public-traffic.ts
 import type { NodeView } from '../../node/conditions.ts';
 import { isDrill } from '../../schedule/schedule.ts';
 import type { ResourceView } from '../../stored/stored-kind.ts';
+import { chosenUserns, isPrivateByDefault } from '../../userns/mode.ts';
 
 export type SwarmView = ClusterView &
   NodeView &
@@ -24,6 +26,10 @@ const obstacles: Partial<Record<Feature, Obstacle>> = {
     (stackCopies.resources(view).length > 0 ||
       view.service.all().some(({ spec }) => isDrill(spec))) &&
     'the swarm has copies of stacks or drills',
+  userNamespaces: (view) =>
+    (isPrivateByDefault(view.cluster.all()[0]) ||
+      view.service.all().some(({ spec }) => chosenUserns(spec?.task) === 'private')) &&
+    'containers of the swarm have their own user namespaces',
 };
 
 /** Completes "cannot become a manager" if the node lacks a feature that the swarm uses now. */

@@ -158,6 +158,7 @@ async function readFacts(context: Context, client: Reader, flags: DoctorFlags): 
     followed: await askLeader(client, info, '/shoal/v1/followed-stacks?managers=1'),
     storage: await readStorage(context, client, info),
     environments: await readEnvironments(client, info),
+    userns: await askLeader(client, info, '/shoal/v1/userns'),
     registries: info === undefined ? [] : await reachRegistries(info, machine.reach),
     peers: await reachPeers([...new Set([...managers, ...flags.peer])], machine.reach),
   };

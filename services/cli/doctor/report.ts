@@ -1,4 +1,5 @@
 /** Runs the checks and renders their findings, grouped by topic. Pure. */
+
 import { checkAddresses, checkBridgeSubnets, checkMeshAddresses } from './checks/addresses.ts';
 import { checkDocker, checkNames, checkPeers } from './checks/connections.ts';
 import { checkFirewall, checkRouting } from './checks/firewall.ts';
@@ -18,6 +19,7 @@ import { checkRoutes } from './checks/routes.ts';
 import { backupSummary, checkStorage } from './checks/storage.ts';
 import { checkBenchmark, checkSwarm } from './checks/swarm.ts';
 import { checkSysctls } from './checks/sysctls.ts';
+import { checkUserns } from './checks/userns.ts';
 import { type EntranceFacts, type Facts, type Finding, type Topic, topics } from './types.ts';
 import { warningsOf } from './warnings.ts';
 
@@ -41,6 +43,7 @@ const checks = [
   checkSwarm,
   checkGit,
   checkPasswords,
+  checkUserns,
   checkVrrp,
   checkAddresses,
   checkBridgeSubnets,

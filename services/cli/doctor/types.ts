@@ -11,6 +11,7 @@ import type { RoutesJson } from '#services/shared/api-types/edge';
 import type { FollowedStacksJson } from '#services/shared/api-types/git';
 import type { InfoJson, NodeVolumeJson } from '#services/shared/api-types/node';
 import type { SwarmProblemJson } from '#services/shared/api-types/status';
+import type { UsernsJson } from '#services/shared/api-types/userns';
 
 /** Topics in the order of the report. */
 export const topics = [
@@ -223,4 +224,6 @@ export interface Facts extends EntranceFacts {
   readonly followed?: FollowedStacksJson | undefined;
   /** The plain variables of each service. Only managers know them. */
   readonly environments?: readonly { service: string; env: readonly string[] }[] | undefined;
+  /** Undefined on workers, and without a leader that knows user namespaces. */
+  readonly userns?: UsernsJson | undefined;
 }

@@ -145,6 +145,7 @@ function container(spec: ContainerSpecJson): string {
     ['User', spec.User],
     ['Init', spec.Init],
     ['Runtime', spec.Labels?.[settings.runtime.name]],
+    ['User namespace', spec.Labels?.[settings.userns.name]],
     ['Privileged', spec.Labels?.[settings.privileged.name]],
     ['Devices', words(entriesOf(spec.Labels?.[settings.devices.name]))],
     ['GPUs', spec.Labels?.[settings.gpus.name]],

@@ -289,6 +289,7 @@ export interface Backend {
   bridge(): Promise<BridgeAddresses | undefined>;
   readonly registries: Registries;
   readonly imageGate?: Pick<ImageGate, 'admit'>;
+  readonly defaultUserns?: { readonly isPrivate: boolean };
   readonly imageTransfers: ImageTransfers;
   readonly builds: Pick<Builds, 'build' | 'prepare' | 'prune' | 'cacheRecords'>;
   readonly localRegistry: Pick<LocalRegistry, 'open'>;

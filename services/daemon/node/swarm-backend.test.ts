@@ -83,6 +83,7 @@ async function withBackend(
           volumeWork: { versions: {} },
           taskFiles: {},
           imageGate: { leave: async () => undefined },
+          defaultUserns: { set: async () => undefined },
           volumes: { links: { areShared: async () => false } },
           networks: {
             warnings: [],

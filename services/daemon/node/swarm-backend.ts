@@ -98,9 +98,9 @@ export class SwarmBackend implements Swarm {
 
   /** A membership that is not resumed has unknown tables, so its networks stay as they are. */
   async #settleNetworks(): Promise<void> {
-    const { networks, imageGate } = this.#deps.machine;
+    const { networks, imageGate, defaultUserns } = this.#deps.machine;
     const hasMembership = this.#node !== undefined || this.#notMemberReason() !== undefined;
-    if (!hasMembership) await imageGate.leave();
+    if (!hasMembership) await Promise.all([imageGate.leave(), defaultUserns.set(false)]);
     return hasMembership ? networks.settle() : networks.leave();
   }
 

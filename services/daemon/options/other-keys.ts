@@ -189,7 +189,7 @@ export const otherKeys: Readonly<Record<string, Rule>> = {
   'userland-proxy': noProxy,
   'userland-proxy-path': noProxy,
   'userns-remap': refused(
-    'containers have no user namespace, so their root would be root of the node: run them with ' +
-      '--user, and remove the key to accept that',
+    'without user namespaces, root in a container would be root of the node: run ' +
+      '"shoal swarm update --default-userns private", and remove the key',
   ),
 };

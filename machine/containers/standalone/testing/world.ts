@@ -22,6 +22,7 @@ const roundsMax = 20_000;
 /** A node whose daemon can crash at any time; disk, runtime and network stay. */
 export class World {
   readonly imageGate = openGate;
+  readonly defaultUserns = { isPrivate: false };
   readonly clock = new FakeClock();
   readonly memory = new MemoryDisk();
   readonly disk = this.memory.mount();

@@ -79,7 +79,7 @@ export class BackupSite {
     backups: () => this.keeper,
     agentOf: (nodeId) => ({
       ...{ checkTaskPorts: unanswered, findImage: unanswered },
-      ...{ findPrograms: unanswered, tryEncryption: unanswered },
+      ...{ findPrograms: unanswered, tryEncryption: unanswered, listHostContainers: unanswered },
       measureRoom: async () => ({ roomBytes: await this.roomOf(nodeId) }),
     }),
   });

@@ -62,7 +62,13 @@ test('runtime choice: any node → one that works, and never away from a default
     ([states, defaultName], wanted, isModule) => {
       const offered = states.map(({ problem, runsWasm }, at) => {
         const name = names[at] ?? '';
-        return { name, isDefault: name === defaultName, problem, runsWasm: runsWasm && !problem };
+        return {
+          name,
+          isDefault: name === defaultName,
+          problem,
+          runsWasm: runsWasm && !problem,
+          usernsProblem: '',
+        };
       });
       const chosen = chooseRuntime(offered, wanted, isModule);
       if (typeof chosen === 'string') return;

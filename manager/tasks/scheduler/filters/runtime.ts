@@ -3,8 +3,10 @@
  * nothing else for it. Docker Engines report none: they would ignore the label.
  */
 
+import { usernsLackOf } from '#manager/model/userns-nodes';
 import { isWasm } from '#model/base/platform';
 import { chooseRuntime, needsWasm, runtimeOf } from '#model/service/runtimes';
+import { getsOwnUserns } from '#model/userns/mode';
 import type { Task } from '#proto/gen/swarm';
 import { countNodes, type Filter } from './filter.ts';
 
@@ -25,5 +27,14 @@ export function runtimeFilter({ spec }: Task): Filter | undefined {
     },
     explain: (nodes) =>
       `${name === '' ? 'WebAssembly' : `runtime ${name}`} not available on ${countNodes(nodes)}`,
+  };
+}
+
+/** Whether a task needs one depends on the swarm's default, so this applies to all of them. */
+export function usernsFilter(task: Task): Filter {
+  return {
+    lacks: ({ node, swarm }) =>
+      getsOwnUserns(task, swarm.cluster) ? usernsLackOf(node, task.spec) : undefined,
+    explain: (nodes) => `user namespaces not possible on ${countNodes(nodes)}`,
   };
 }

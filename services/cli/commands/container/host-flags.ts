@@ -109,7 +109,7 @@ export const accessFlags: readonly HostFlag[] = [
   ['--pid <string>', 'PidMode', 'PID namespace: host, container:NAME'],
   ['--ipc <string>', 'IpcMode', 'IPC namespace: shareable, none, host, container:NAME'],
   ['--uts <string>', 'UTSMode', 'UTS namespace: host, container:NAME'],
-  ['--userns <string>', 'UsernsMode', 'User namespace: host'],
+  ['--userns <string>', 'UsernsMode', "User namespace: private or host (default: the swarm's)"],
   ['--cgroupns <string>', 'CgroupnsMode', 'Cgroup namespace: private, host, container:NAME'],
   ['--volumes-from <list>', 'VolumesFrom', 'Mount the volumes of a container (NAME[:ro])'],
 ];

@@ -193,7 +193,7 @@ const container: Group = {
       create: 'Set a ulimit (nofile=1024:2048)',
       remove: 'Stop setting the ulimit with this name',
     },
-    ...optionsOf(settings.runtime),
+    ...optionsOf(settings.runtime, settings.userns),
     {
       flags: '--log-driver <string>',
       text: 'Logging driver (json-file, local, none, syslog, gelf, fluentd, journald)',

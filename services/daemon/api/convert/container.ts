@@ -187,13 +187,15 @@ function hostConfigJson(
 ): JsonObject {
   const { resources, logConfig } = request;
   const { network, standalone } = agentStatus;
+  const userns = request.firstId === undefined ? {} : { UsernsMode: 'private' };
   if (standalone?.shown !== undefined) {
-    return { ...standalone.shown.hostConfig, Links: linksJson(agentStatus) };
+    return { ...standalone.shown.hostConfig, ...userns, Links: linksJson(agentStatus) };
   }
   const { name = 'no', retriesMax = 0 } = standalone?.restart ?? {};
   return {
     ...defaultHostConfig(cgroupVersion),
     ...accessJson(request),
+    ...userns,
     Binds: bindsOf(request),
     ...(logConfig && { LogConfig: { Type: logConfig.name, Config: logConfig.options } }),
     NetworkMode: networkModeOf(agentStatus),

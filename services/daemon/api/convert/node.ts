@@ -78,6 +78,7 @@ const runtime = record(NodeRuntime, [
   ofRuntime.field('Default', 'isDefault', flag),
   ofRuntime.field('Wasm', 'runsWasm', flag),
   ofRuntime.field('Problem', 'problem', text),
+  ofRuntime.field('UsernsProblem', 'usernsProblem', text),
 ]);
 
 const ofDescription = fieldsOf<NodeDescription>();

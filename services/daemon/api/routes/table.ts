@@ -27,6 +27,7 @@ import { swarmRoutes } from './cluster/swarm.ts';
 import { takeoverMemberRoutes } from './cluster/takeover-member.ts';
 import { taskRoutes } from './cluster/tasks.ts';
 import { usageRoutes } from './cluster/usage.ts';
+import { usernsRoutes } from './cluster/userns.ts';
 import { userRoutes } from './cluster/users.ts';
 import { clusterVolumeRoutes } from './cluster/volumes.ts';
 import { containerArchiveRoutes } from './container/archive.ts';
@@ -86,6 +87,7 @@ export const routeTable: Routes = withAudit([
   ...statusRoutes,
   ...alertRoutes,
   ...signatureRoutes,
+  ...usernsRoutes,
   ...usageRoutes,
   ...portForwardRoutes,
   ...logRoutes,

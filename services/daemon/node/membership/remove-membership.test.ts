@@ -41,6 +41,7 @@ function setUp() {
     }),
     standalone: { has: (id: string) => id === 'own' },
     imageGate: { leave: async () => undefined },
+    defaultUserns: { set: async () => undefined },
     networks: { leave: async () => undefined, removeTunnels: async () => undefined },
   };
   const lock = new NodeLock(disk, paths.lock, seededRandom(1));

@@ -92,6 +92,7 @@ export interface RemoveSwarmDeps extends RemoveMembershipDeps {
       readonly taskFiles: Pick<TaskFiles, 'remove' | 'removeStrays'>;
       readonly volumeWork: { releaseAll(): Promise<void> };
       readonly imageGate: { leave(): Promise<void> };
+      readonly defaultUserns: { set(isPrivate: boolean): Promise<void> };
       readonly standalone: { has(id: string): boolean };
       readonly networks: { leave(): Promise<void>; removeTunnels(): Promise<void> };
     };
@@ -129,6 +130,7 @@ export async function removeSwarm(
     .removeTunnels()
     .catch(unfinished('networks of the swarm may still be open'));
   await machine.imageGate.leave();
+  await machine.defaultUserns.set(false);
   await removeMembership(paths, deps);
   log.info('this node has left the swarm');
 }

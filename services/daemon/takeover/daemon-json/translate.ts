@@ -122,7 +122,7 @@ function dockerOnlyFindings({ Name, DockerRootDir }: OptionsInfo, values: Values
 /** The files in volumes belong to shifted user ids, and root in a container would be the node's. */
 function userNamespaceFindings({ Name, SecurityOptions }: OptionsInfo): Finding[] {
   if (!SecurityOptions?.includes('name=userns')) return [];
-  const reason = "Shoal has no user namespaces, so containers would run with the node's user ids";
+  const reason = "its files have shifted owners, whereas Shoal's user namespaces change no owner";
   const remedy = 'Run this Engine without "userns-remap" first, and adjust the owners of its data.';
   return [{ ...leftOut(Name, 'userns-remap', reason, remedy), Refuses: true }];
 }

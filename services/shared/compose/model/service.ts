@@ -1,5 +1,6 @@
 /** Reads a service: long and short forms lead to the same value. */
 
+import { settings } from '#model/settings/table';
 import { httpCheck, runtimeName } from '#model/settings/types/container';
 import { ignore } from '../document/findings.ts';
 import { errorAt, isList, isMap } from '../document/node.ts';
@@ -95,6 +96,7 @@ export const readService = shape(
     platform: text,
     pull_policy: text,
     runtime: parsed(runtimeName.parse),
+    userns_mode: parsed(settings.userns.type.parse),
     command,
     entrypoint,
     environment,
@@ -158,7 +160,7 @@ export const readService = shape(
   {
     ignored: [
       ...['annotations', 'attach', 'cgroup_parent', 'develop', 'domainname', 'expose'],
-      ...['isolation', 'mac_address', 'pull_refresh_after', 'userns_mode'],
+      ...['isolation', 'mac_address', 'pull_refresh_after'],
     ],
     refused: {
       blkio_config: 'remove it',

@@ -48,7 +48,7 @@ function healthOf({ healthcheck }: ProjectService) {
 
 /** The labels for `runtime`, `healthcheck.http`, and `env` of secrets beside the file's own entries. */
 function settingLabels(
-  { labels, runtime, healthcheck, secrets = [] }: ProjectService,
+  { labels, runtime, userns_mode, healthcheck, secrets = [] }: ProjectService,
   scope: Scope,
 ) {
   const { secretEnv, healthHttp } = settings;
@@ -63,6 +63,7 @@ function settingLabels(
   return {
     ...(variables.length > 0 && { [secretEnv.name]: entries.join(',') }),
     ...(runtime && { [settings.runtime.name]: runtime }),
+    ...(userns_mode && { [settings.userns.name]: userns_mode }),
     ...(healthcheck?.http && { [healthHttp.name]: healthcheck.http }),
   };
 }

@@ -11,8 +11,10 @@ import { neededBy } from '#model/host-access/policy';
 import { capabilityName, defaultCapabilities, sysctlOwner } from '#model/kernel/names';
 import { isFileLogDriver, noLogDriver } from '#model/logging/log-driver';
 import { driverOf, networkName, overlayDriver } from '#model/network/network';
+import { readStored } from '#model/settings/read';
 import { settings } from '#model/settings/table';
 import type { ResourceView } from '#model/stored/stored-kind';
+import { isPrivateByDefault } from '#model/userns/mode';
 import {
   type Annotations,
   type ContainerSpec,
@@ -72,9 +74,13 @@ function mountObjections(mount: Mount, facts: Facts): readonly string[] {
 
 /** Has every field, so that a new one does not compile without a check. */
 const containerChecks: Readonly<Record<keyof ContainerSpec, Check>> = {
-  labels: ({ labels }) => [
+  labels: ({ labels }, { view }) => [
     ...neededBy(labels).map((permission) => `host access (${permission})`),
     ...when(Boolean(labels[settings.runtime.name]), 'a runtime of its own'),
+    ...when(
+      readStored(labels, settings.userns) === 'host' && isPrivateByDefault(view.cluster.all()[0]),
+      `the node's user namespace (${settings.userns.name}=host)`,
+    ),
   ],
   mounts: ({ mounts }, facts) => mounts.flatMap((mount) => mountObjections(mount, facts)),
   secrets: (_, { user, secrets, view }) => [

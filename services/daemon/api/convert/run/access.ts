@@ -1,5 +1,7 @@
 /** Converts what a container may use of its node, in both directions. */
+
 import { explain } from '#lib/errors';
+import type { StandaloneRequest } from '#machine/containers/standalone/types';
 import {
   cgroupPathOf,
   type NamespaceKind,
@@ -12,6 +14,8 @@ import {
   isDevicePermissions,
   parseDeviceRule,
 } from '#model/kernel/devices';
+import { read } from '#model/settings/read';
+import { type Labels, settings } from '#model/settings/table';
 import { runtimeName } from '#model/settings/types/container';
 import type { GpuRequest } from '#model/settings/types/gpus';
 import { invalidJson } from '../codec.ts';
@@ -126,6 +130,21 @@ function runtimeOf(host: Reader): string {
   if (!name.startsWith('io.containerd.')) return name;
   const reason = `${name} is a shim of containerd: name a runtime that "docker info" lists`;
   throw unsupportedError(host.path('Runtime'), reason);
+}
+
+/** Docker's client accepts only `--userns host`, so its users write the label. An image's does not count. */
+export function usernsOf(host: Reader, labels: Labels): Pick<StandaloneRequest, 'userns'> {
+  const [sent, label] = [host.text('UsernsMode'), read(labels, settings.userns) ?? ''];
+  const userns = sent || label;
+  if (label !== '' && userns !== label) {
+    throw invalidJson(
+      host.path('UsernsMode'),
+      `"${sent}" contradicts the label ${settings.userns.name}=${label}`,
+    );
+  }
+  if (userns === 'private' || userns === 'host') return { userns };
+  if (userns === '') return {};
+  throw invalidJson(host.path('UsernsMode'), `invalid mode "${sent}": want private or host`);
 }
 
 export function accessOf(host: Reader, peers: Peers): NodeAccess {

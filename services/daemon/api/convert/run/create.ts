@@ -23,7 +23,7 @@ import { type Codec, invalidJson } from '../codec.ts';
 import { Reader } from '../reader.ts';
 import { healthcheck, ulimit } from '../spec/container-spec.ts';
 import { flag, int32, list, text, textMap, uint32, uint64 } from '../values.ts';
-import { accessOf } from './access.ts';
+import { accessOf, usernsOf } from './access.ts';
 import { inspectConfigOf, resetsEntrypoint } from './inspect-config.ts';
 import { mountsOf } from './mounts.ts';
 import { networkSettingsOf } from './network-settings.ts';
@@ -194,6 +194,7 @@ export function createRequestOf(
     name,
     image,
     labels: { ...context.image?.labels, ...labels },
+    ...usernsOf(host, labels),
     ...commandOf(config, context.image),
     env: config.texts('Env'),
     workingDirectory: config.text('WorkingDir'),

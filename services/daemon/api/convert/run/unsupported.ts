@@ -19,14 +19,12 @@ const unsupportedFields: Readonly<Record<string, string>> = {
   isolation: 'Linux has only one isolation mode: leave it out',
   shell: 'health checks use /bin/sh',
   storageopt: 'the disk space of a container cannot be limited',
-  usernsmode: 'containers share the user namespace of the node',
 };
 
 /** Values that request what every container has anyway, and are therefore accepted. */
 const acceptedValues: Readonly<Record<string, (value: unknown) => boolean>> = {
   isolation: (value) => value === 'default',
   shell: (value) => JSON.stringify(value) === '["/bin/sh","-c"]',
-  usernsmode: (value) => value === 'host',
 };
 
 /**

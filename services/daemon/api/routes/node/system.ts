@@ -87,7 +87,10 @@ async function info(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     ...machine.warnings,
     ...(NATS?.Problems ?? []).map((text) => `WARNING: ${text}`),
   ];
-  return json({ ...infoJson({ ...machine, warnings }, runtime, swarm, now), ...added, NATS });
+  const shown = infoJson({ ...machine, warnings }, runtime, swarm, now);
+  // Tools that need privileges, such as buildx, then ask for `--userns host`.
+  if (backend.defaultUserns?.isPrivate) shown.SecurityOptions.push('name=userns');
+  return json({ ...shown, ...added, NATS });
 }
 
 /** The fields that clients get from API 1.50 on. */

@@ -1,0 +1,80 @@
+/** Creates user namespaces, and mounts that show the owners of files as such a namespace maps them. */
+import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { withUnshared } from '../process/unshare.ts';
+import { call } from './native.ts';
+
+/** Maps `count` ids of users and of groups, from `inside` in the namespace, to ids of the node. */
+export interface IdRow {
+  readonly inside: number;
+  readonly outside: number;
+  readonly count: number;
+}
+
+const syscalls = { openTree: 428, moveMount: 429, mountSetattr: 442 } as const;
+const currentDirectory = -100;
+const pathFlag = { empty: 0x1000, recursive: 0x8000 } as const;
+const treeFlag = { clone: 1, closeOnExec: 0o2000000 } as const;
+const fromEmptyPath = 4;
+const idmapAttribute = 0x10_0000n;
+const privatePropagation = 0x4_0000n;
+/** NS_GET_USERNS. */
+const getOwner = 0xb701;
+
+/**
+ * Calls `work` with a process in a new user namespace, which owns the `others` that are made with it,
+ * such as `--net`. Errors: unavailable, and EPERM if the node does not have these ids itself.
+ */
+export function withUserNamespace<T>(
+  rows: readonly IdRow[],
+  others: readonly string[],
+  work: (pid: number) => Promise<T>,
+): Promise<T> {
+  const map = rows.map(({ inside, outside, count }) => `${inside} ${outside} ${count}\n`).join('');
+  return withUnshared(['--user', ...others], (pid) => {
+    for (const file of ['uid_map', 'gid_map']) writeFileSync(`/proc/${pid}/${file}`, map);
+    return work(pid);
+  });
+}
+
+/** Returns a descriptor, which keeps the new namespace alive. */
+export function openUserNamespace(rows: readonly IdRow[]): Promise<number> {
+  return withUserNamespace(rows, [], async (pid) => openSync(`/proc/${pid}/ns/user`, 'r'));
+}
+
+/** Returns a descriptor of the user namespace that owns the namespace at `path`. */
+export function openOwnerOf(path: string): number {
+  const fd = openSync(path, 'r');
+  try {
+    return call(`find the owner of the namespace ${path}`, 'ioctl', fd, getOwner, null);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/**
+ * Mounts `source` and all below it at `target`. There, an owner on the disk is taken for an id inside
+ * the namespace. Errors: `SystemError`, with EINVAL if a file system has no such mounts.
+ */
+export function mountMapped(source: string, target: string, namespaceFd: number): void {
+  const purpose = `map the owners of the files in ${source}`;
+  const flags = treeFlag.clone | treeFlag.closeOnExec | pathFlag.recursive;
+  const tree = call(purpose, 'openTree', syscalls.openTree, currentDirectory, source, flags);
+  try {
+    // A copy of a shared mount would pass its own unmounting on to the original's children.
+    const change = BigUint64Array.of(idmapAttribute, 0n, privatePropagation, BigInt(namespaceFd));
+    const all = pathFlag.empty | pathFlag.recursive;
+    call(purpose, 'mountSetattr', syscalls.mountSetattr, tree, '', all, change, change.byteLength);
+    call(
+      purpose,
+      'moveMount',
+      syscalls.moveMount,
+      tree,
+      '',
+      currentDirectory,
+      target,
+      fromEmptyPath,
+    );
+  } finally {
+    closeSync(tree);
+  }
+}
