@@ -31,8 +31,11 @@ cluster_await_daemons() {
 
 cluster_init() {
   step 'swarm init on m1'
-  api m1 POST /swarm/init "$(printf '{"ListenAddr":"0.0.0.0:%s","AdvertiseAddr":"%s:%s"}' \
-    "$SWARM_PORT" "$(host_address m1)" "$SWARM_PORT")" >/dev/null
+  local spec=''
+  [[ -z ${SHOAL_LAB_USERNS:-} ]] ||
+    spec=$(printf ',"Spec":{"Labels":{"shoal.default-userns":"%s"}}' "$SHOAL_LAB_USERNS")
+  api m1 POST /swarm/init "$(printf '{"ListenAddr":"0.0.0.0:%s","AdvertiseAddr":"%s:%s"%s}' \
+    "$SWARM_PORT" "$(host_address m1)" "$SWARM_PORT" "$spec")" >/dev/null
 }
 
 # cluster_join HOST TOKEN

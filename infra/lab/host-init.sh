@@ -53,6 +53,9 @@ own_files() {
   mount -t proc proc /proc
   mount -t tmpfs -o mode=755 tmpfs /run
   mkdir /run/lock
+  # Some runtimes give /dev/null to the root of a user namespace, and the machine's must stay as it is.
+  mknod --mode=666 /run/null c 1 3
+  mount --bind /run/null /dev/null
   own_sys
   [[ ! -e $1/system ]] || own_system "$1/system"
   own_etc_file "$1" hostname

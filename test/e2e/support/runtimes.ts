@@ -29,8 +29,11 @@ export function runtimesCommand(id = '*'): string[] {
 export async function assertDefaultRuntime(lab: Lab, host: string, former = ''): Promise<void> {
   const { DefaultRuntime } = await lab.get<{ DefaultRuntime: string }>(host, '/info');
   const ran = (await lab.mustExec(host, ...runtimesCommand())).match(/\w+/g) ?? [];
+  // Only Debian testing has a crun that is safe with user namespaces.
+  const { SHOAL_LAB_USERNS, SHOAL_LAB_ROOT } = process.env;
+  const other = SHOAL_LAB_USERNS && SHOAL_LAB_ROOT !== 'debian-testing' ? 'runc' : former;
   assert.deepEqual(
-    [...new Set([DefaultRuntime, ...ran.filter((name) => name !== former)])],
+    [...new Set([DefaultRuntime, ...ran.filter((name) => name !== other)])],
     [expectedRuntime()],
     host,
   );
