@@ -82,6 +82,12 @@ export const suites: Readonly<Record<string, Suite>> = {
     peers: ['buildah'],
     against: 'runs',
   },
+  userns: {
+    about: 'the start of a task with its own user namespace, compared with one without',
+    run: async (options) => (await import('./userns.ts')).runUserns(options),
+    rounds: 15,
+    quickRounds: 3,
+  },
   push: {
     about:
       "from 'stack sync' to the answer of a changed line, compared with 'stack deploy --build'",

@@ -111,6 +111,31 @@ async function defaultRuntime(lab: VmLab): Promise<void> {
   assert.equal((await lab.exec('w1', ...runtimesCommand(id))).stdout, 'crun\n');
 }
 
+async function userNamespace(lab: VmLab): Promise<void> {
+  const script = 'touch /data/own; chown 7:8 /data/own; httpd -f';
+  const flags = [
+    '--container-label',
+    'shoal.userns=private',
+    '--mount',
+    'src=mapped,dst=/data',
+    '--stop-grace-period',
+    '0s',
+  ];
+  await lab.createService('mapped', ...flags, ...onWorker, 'busybox', 'sh', '-c', script);
+  await assertConfined(lab, 'mapped');
+  const id = await lab.containerOf('w1', 'mapped');
+  const check = 'ping -c 1 127.0.0.1 >/dev/null && stat -c %u / /data/own && cat /proc/1/uid_map';
+  assert.match(
+    await lab.mustDocker('w1', 'exec', id, 'sh', '-c', check),
+    /^0\n7\n +0 +\d{10} +65536$/,
+  );
+  assert.equal(
+    await lab.sh('w1', 'stat -c %u /var/lib/shoal/volumes/mapped/_data/own /dev/null'),
+    '7\n0',
+  );
+  await lab.mustDocker('m1', 'service', 'rm', 'mapped');
+}
+
 export function containers(lab: VmLab): void {
   test('runtimes: nothing is set → crun runs the tasks', () => defaultRuntime(lab));
   test('runtimes: limits, AppArmor and devices → the same under runc and crun', () =>
@@ -119,6 +144,8 @@ export function containers(lab: VmLab): void {
   test('AppArmor: a mount with SYS_ADMIN → denied, unless unconfined', () => deniedMount(lab));
   test('AppArmor: no new privileges → the same profile', () => withoutNewPrivileges(lab));
   test('AppArmor: docker stop → the signal arrives', () => stopSignal(lab));
+  test('AppArmor: a task with a user namespace → confined, and its files keep their owners', () =>
+    userNamespace(lab));
   test('memory: a container above its limit → killed, and marked so', () => limitOfContainer(lab));
   test('memory: a task above its limit → fails with the reason, alone', () => limitOfTask(lab));
   test('NFS: a volume on the other node → read, written, kept when removed', () => nfsVolume(lab));

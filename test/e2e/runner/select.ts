@@ -49,6 +49,7 @@ const longFiles = [
   'network/resolver',
   'runtime/process',
   'tools/suite',
+  'userns/postgres',
   'volumes/recovery',
 ];
 /** These files need no cluster and are short. They run last, so that all jobs end together. */

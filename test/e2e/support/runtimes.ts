@@ -25,13 +25,15 @@ export function runtimesCommand(id = '*'): string[] {
   return ['sh', '-c', script];
 }
 
+const anyUserns = 'grep -ls " 65536$" /proc/[0-9]*/uid_map || :';
+
 /** Asserts that the host has chosen the expected runtime, and uses no other but `former`. */
 export async function assertDefaultRuntime(lab: Lab, host: string, former = ''): Promise<void> {
   const { DefaultRuntime } = await lab.get<{ DefaultRuntime: string }>(host, '/info');
   const ran = (await lab.mustExec(host, ...runtimesCommand())).match(/\w+/g) ?? [];
   // Only Debian testing has a crun that is safe with user namespaces.
-  const { SHOAL_LAB_USERNS, SHOAL_LAB_ROOT } = process.env;
-  const other = SHOAL_LAB_USERNS && SHOAL_LAB_ROOT !== 'debian-testing' ? 'runc' : former;
+  const hasUserns = (await lab.mustExec(host, 'sh', '-c', anyUserns)) !== '';
+  const other = hasUserns && process.env.SHOAL_LAB_ROOT !== 'debian-testing' ? 'runc' : former;
   assert.deepEqual(
     [...new Set([DefaultRuntime, ...ran.filter((name) => name !== other)])],
     [expectedRuntime()],
