@@ -57,6 +57,7 @@ test('memory limit on a kernel without the controller → created, with a warnin
     },
   };
   const deps = {
+    mappedMounts: { folderOf: (id: string) => id },
     connection,
     layerChecks,
     store: {

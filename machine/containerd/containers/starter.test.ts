@@ -15,8 +15,10 @@ import { wholeLog } from '../../runtime/log-query.ts';
 import { instantClock } from '../../runtime/testing/defaults.ts';
 import { never, requestOf, withCode } from '../../runtime/testing/runtime-suite.ts';
 import type { TaskEnd } from '../shims/shim-exits.ts';
+import { MappedMounts } from '../userns/mapped-mounts.ts';
 import type { ContainersDeps, ContainersOptions } from './deps.ts';
 import { ExitWatcher } from './exit-watcher.ts';
+import { ImageMounts, type ImageMountsDeps } from './image-mounts.ts';
 import { renderExtension } from './record.ts';
 import { RecordStore } from './record-store.ts';
 import { Starter } from './starter.ts';
@@ -118,7 +120,9 @@ async function withFixture(
     leave: nothing,
   };
   const parts = { connection, logs, forwarders, cgroups, shims, shimGroups, emit: () => {} };
-  const deps = { ...common, ...parts } as unknown as ContainersDeps;
+  const mappedMounts = new MappedMounts(join(root, 'mapped'), nullLogger);
+  const imageMounts = new ImageMounts({ snapshotter: '' }, {} as ImageMountsDeps);
+  const deps = { ...common, ...parts, mappedMounts, imageMounts } as unknown as ContainersDeps;
   const records = new RecordStore(deps.connection);
   const stopping = new AbortController();
   const exits = new ExitWatcher(deps, records, () => {}, stopping.signal);
