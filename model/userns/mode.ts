@@ -35,3 +35,8 @@ export function getsOwnUserns(task: Task, cluster: Cluster | undefined): boolean
     !oneOff?.targetTaskId && isPrivate(task.spec, oneOff?.serviceId ?? task.serviceId, cluster)
   );
 }
+
+/** For the task's node. A leader before 0.7.0 stores the label, but marks no task. */
+export function needsOwnUserns(task: Task): boolean {
+  return task.hasOwnUserns || getsOwnUserns(task, undefined);
+}

@@ -42,6 +42,7 @@ import { unhealthyGraceMs } from '#model/probes/ready';
 import type { Reason } from '#model/reasons/sentences';
 import { stopGraceMs } from '#model/service/defaults';
 import { expandNames, templateContextOf } from '#model/templates/expand';
+import { needsOwnUserns } from '#model/userns/mode';
 import { cannotBePrivate, serviceObstacle } from '#model/userns/obstacles';
 import { nodeBoundSources } from '#model/volumes/node-bound';
 import type { ContainerSpec, Listeners, PortConfig, Task } from '#proto/gen/swarm';
@@ -186,7 +187,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
         localVolumes: task.localVolumes,
         originOf: (path: string) => originOf(task, path),
         isIsolated: task.isIsolated,
-        privateName: task.hasOwnUserns ? taskName(task) : undefined,
+        privateName: networking.firstId === undefined ? undefined : taskName(task),
         copyId: task.copyId,
       };
       const findImage = async (reference: string): Promise<ImageInfo> => {
@@ -226,7 +227,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
 
   async #networkingOf(task: Task): Promise<ContainerNetworking> {
     const networking = networkingOf(task);
-    if (!task.hasOwnUserns) return networking;
+    if (!needsOwnUserns(task)) return networking;
     // A rollback may have returned to a spec from before the swarm's default.
     const obstacle = serviceObstacle(specOf(task), networking.kind === 'host');
     if (obstacle !== undefined) throw cannotBePrivate(`task ${taskName(task)}`, obstacle);
@@ -244,6 +245,11 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const { clock, network, runtime, taskFiles } = this.#deps;
     // A primary that starts again after a reboot may return as a replica.
     if (hasPrimaryCheck(task.spec)) this.#deps.onPrimaryCheck(task.id, false);
+    const created = needsOwnUserns(task) ? await runtime.containers.inspect(id) : undefined;
+    if (created !== undefined && created.request.firstId === undefined) {
+      const message = 'an older shoald has created the container without its own user namespace';
+      throw new ShoalError('failed_precondition', message);
+    }
     // After a restart of the node, the namespace and the files on the tmpfs are gone.
     const attachment = await network.attach(id, await this.#networkingOf(task));
     const owner = carriesFiles(task.spec)
