@@ -40,19 +40,25 @@ function isClosedToOthers(stats: Stats): boolean {
   return stats.isSocket() || (stats.mode & needed) !== needed;
 }
 
+function hasHighOwner({ uid, gid }: Stats): boolean {
+  return Math.max(uid, gid) >= idCount;
+}
+
 async function mountObstacle(
   mount: MountRequest,
   { volumes }: HostContainerDeps,
 ): Promise<string | undefined> {
-  const { type, source, volume, plugin, isInternal } = mount;
-  if (type !== 'bind' || isInternal) return undefined;
+  const { type, source, target, volume, plugin, isInternal } = mount;
+  if (type !== 'bind') return undefined;
+  if (isInternal)
+    return (await findFile(source, hasHighOwner)) && `the owner of a file in ${target} ${tooHigh}`;
   if (volume === undefined) {
     const closed = await findFile(source, isClosedToOthers);
     return closed && `it mounts ${closed}, which not every user of the node may read`;
   }
   if (plugin || Object.keys((await volumes.find(volume))?.options ?? {}).length > 0)
     return withDriverOrOptions(volume);
-  const high = await findFile(source, ({ uid, gid }) => Math.max(uid, gid) >= idCount);
+  const high = await findFile(source, hasHighOwner);
   return high && `the owner of a file in its volume ${volume} ${tooHigh}`;
 }
 

@@ -1,5 +1,7 @@
 /** Writes the agent's own files for a container: the files in /etc, secrets and configs. */
+
 import { builtInDefaults, type DefaultsDeps, dnsWithDefaults } from '#machine/containers/defaults';
+import type { SecretTree } from '#machine/containers/secret-files';
 import type { TaskFiles } from '#machine/containers/task-files';
 import {
   hostnameAddressOf,
@@ -11,8 +13,11 @@ import {
   renderResolvConf,
 } from '#machine/network/resolver/resolv-conf';
 import type { MountRequest } from '#machine/runtime/types';
+import { taskName } from '#model/base/task-name';
 import type { Owner } from '#model/files/archive';
 import { expandTemplate, templateContextOf } from '#model/templates/expand';
+import { idCount, tooHigh } from '#model/userns/ids';
+import { cannotBePrivate } from '#model/userns/obstacles';
 import type { ContainerSpec, NodeDescription, Task } from '#proto/gen/swarm';
 import type { DependencyStore } from '../../secrets/dependency-store.ts';
 import { treesOf } from './carried-files.ts';
@@ -54,5 +59,15 @@ export async function writeOwnFiles(
   const etc = await taskFiles.writeEtc(containerId, input, spec.readOnly ? 'ro' : 'rw');
   const secrets = dependencies.filesOf(spec, task.id, context);
   const trees = filesOwner ? treesOf(task, spec, filesOwner, dependencies) : [];
+  if (firstId !== undefined) for (const tree of trees) requireMappedOwners(task, tree);
   return [...(await taskFiles.secrets.write(containerId, secrets, trees, firstId)), ...etc];
+}
+
+/** A higher owner would be a user of another container on the node. */
+function requireMappedOwners(task: Task, { targets, entries, user }: SecretTree): void {
+  if (entries.every(({ owner = user }) => Math.max(...owner) < idCount)) return;
+  throw cannotBePrivate(
+    `task ${taskName(task)}`,
+    `the owner of a file in ${targets[0]} ${tooHigh}`,
+  );
 }

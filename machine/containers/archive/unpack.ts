@@ -142,10 +142,14 @@ class Unpacker {
   }
 
   #requireMappedOwner(name: string, header: Header): void {
-    if (this.#firstId === undefined) return;
+    const firstId = this.#firstId;
+    if (firstId === undefined) return;
     const { uid, gid } = this.#attributesOf(header);
-    if (Math.max(uid, gid) - this.#firstId < idCount) return;
-    const reason = `the owner of ${fromBytes(name)} ${tooHigh}, the last id of the container's user namespace`;
+    const isOwn = (id: number): boolean =>
+      Number.isInteger(id) && id >= firstId && id < firstId + idCount;
+    if (isOwn(uid) && isOwn(gid)) return;
+    const fault = Math.max(uid, gid) < firstId + idCount ? 'is no id' : `${tooHigh}, the last id`;
+    const reason = `the owner of ${fromBytes(name)} ${fault} of the container's user namespace`;
     throw new ShoalError(
       'invalid_argument',
       `${reason}: give the files another owner, and copy them again`,
