@@ -234,11 +234,15 @@ export function fitRlimits(
 }
 
 /** Docker's defaults: containers can use ports below 1024 and ping without privileges. */
-function networkDefaults(firstId: number | undefined): Readonly<Record<string, string>> {
-  return {
-    'net.ipv4.ip_unprivileged_port_start': '0',
-    'net.ipv4.ping_group_range': `0 ${firstId === undefined ? 2 ** 31 - 1 : idCount - 1}`,
-  };
+const networkDefaults = {
+  'net.ipv4.ip_unprivileged_port_start': '0',
+  'net.ipv4.ping_group_range': '0 2147483647',
+};
+
+/** The kernel refuses a range of groups that ends outside the user namespace. */
+function withinOwnIds([name, value]: [string, string]): [string, string] {
+  if (!name.endsWith('ping_group_range')) return [name, value];
+  return [name, value.replace(/\d+(?=\s*$)/, (end) => String(Math.min(Number(end), idCount - 1)))];
 }
 
 /** Refuses sysctls outside the container's own namespaces, because they would change the node. */
@@ -258,7 +262,6 @@ export function renderSysctls(
         'a container may not set it; set it on the node',
     );
   }
-  return hasOwnNamespace(request, 'network')
-    ? { ...networkDefaults(firstId), ...sysctls }
-    : sysctls;
+  const all = hasOwnNamespace(request, 'network') ? { ...networkDefaults, ...sysctls } : sysctls;
+  return firstId === undefined ? all : Object.fromEntries(Object.entries(all).map(withinOwnIds));
 }
