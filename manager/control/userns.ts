@@ -9,6 +9,8 @@ import { isActive } from '#model/base/task-state';
 import { requireOfManagers } from '#model/checks/levels/managers';
 import { attachmentsOf, driverOf } from '#model/network/network';
 import { hostnameOf, isDown } from '#model/node/basics';
+import { provenSpecOf } from '#model/service/one-off';
+import { chooseRuntime, needsWasm, runtimeOf } from '#model/service/runtimes';
 import { settings } from '#model/settings/table';
 import { chosenUserns, isPrivate, isPrivateByDefault } from '#model/userns/mode';
 import { cannotBePrivate, serviceObstacle } from '#model/userns/obstacles';
@@ -20,6 +22,8 @@ import {
   NodeSpecAvailability,
   type Service,
   type ServiceSpec,
+  type TaskSpec,
+  UpdateStatusUpdateState,
 } from '#proto/gen/swarm';
 import type { ControlDeps, ControlHandlers } from './types.ts';
 
@@ -48,7 +52,7 @@ export function keepingHostUserns(view: ReadTx, spec: ServiceSpec, source: Servi
   const { task } = spec;
   const isKept = view.cluster.all()[0]?.hostUsernsServiceIds.includes(source.id);
   if (!isKept || task?.container === undefined) return spec;
-  const labels = { [settings.userns.name]: 'host', ...task.container.labels };
+  const labels = { ...task.container.labels, [settings.userns.name]: chosenUserns(task) || 'host' };
   return { ...spec, task: { ...task, container: { ...task.container, labels } } };
 }
 
@@ -88,17 +92,36 @@ async function survey(deps: ControlDeps): Promise<Survey> {
   };
 }
 
+/** Finds a node that has the runtime which the task needs, but not with a user namespace. */
+function runtimeObstacle(view: ReadTx, spec: TaskSpec | undefined): string | undefined {
+  const name = runtimeOf(spec);
+  if (name === '' && !needsWasm(spec)) return undefined;
+  for (const node of view.node.all()) {
+    const { runtimes = [], platform } = node.description ?? {};
+    const hasRuntime = typeof chooseRuntime(runtimes, name, needsWasm(spec, platform)) !== 'string';
+    // A node that makes none at all is a problem of its own.
+    const lack = hasRuntime && usernsLackOf(node) === undefined && usernsLackOf(node, spec);
+    if (lack) return `its runtime makes none on node ${hostnameOf(node)}: ${lack}`;
+  }
+  return undefined;
+}
+
 function describeServices(view: ReadTx, { containers }: Survey): GetUsernsResponse['services'] {
   const byService = Map.groupBy(containers, ({ serviceId }) => serviceId);
-  const specObstacle = ({ id, spec }: Service): string | undefined => {
-    // An update that is under way may return to the spec of an older task.
+  const specObstacle = (service: Service): string | undefined => {
+    const { id, spec, previousSpec, updateStatus } = service;
+    // An update that is under way may return to an older spec, also after its last task has ended.
+    const isUpdating = updateStatus?.state === UpdateStatusUpdateState.UPDATING;
     const older = view.task
       .where('service', id)
       .filter(({ desiredState }) => isActive(desiredState));
-    const specs = [spec, ...older.map((task) => spec && { ...spec, task: task.spec })];
+    const specs = [
+      ...[spec, provenSpecOf(service), isUpdating ? previousSpec : undefined],
+      ...older.map((task) => spec && { ...spec, task: task.spec }),
+    ];
     return specs
       .values()
-      .map((one) => obstacleOf(view, one) ?? '')
+      .map((one) => obstacleOf(view, one) ?? runtimeObstacle(view, one?.task) ?? '')
       .find(Boolean);
   };
   return view.service.all().map((service) => {

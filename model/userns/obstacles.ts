@@ -5,6 +5,7 @@
 import { ShoalError } from '#lib/errors';
 import { type ContainerSpec, type Mount, MountType } from '#proto/gen/swarm';
 import { capabilityName } from '../kernel/names.ts';
+import { isNativeRuntime } from '../service/runtimes.ts';
 import { settings, topicOf } from '../settings/table.ts';
 import { idCount, tooHigh } from './ids.ts';
 
@@ -25,7 +26,7 @@ const ownCapabilities: ReadonlySet<string> = new Set([
 ]);
 
 /** Older kernels hide all others from such a namespace, or let only the node's root write them. */
-const ownSysctl = /^net[./]ipv[46][./]/;
+const ownSysctl = /^net[./]ipv[46][./](?!(route|vs)[./])/;
 
 function mountObstacle({
   type,
@@ -74,6 +75,8 @@ export function serviceObstacle(spec: ContainerSpec, isOnHostNetwork: boolean): 
   );
   if (access !== undefined) return `it has host access (${access.name})`;
   if (isOnHostNetwork) return hostNetwork;
+  const runtime = spec.labels[settings.runtime.name];
+  if (runtime && !isNativeRuntime(runtime)) return `it has the runtime ${runtime}`;
   const { file } =
     [...spec.secrets, ...spec.configs].find(
       (one) => Math.max(Number(one.file?.uid ?? 0), Number(one.file?.gid ?? 0)) >= idCount,
