@@ -32,6 +32,7 @@ import {
   objectedField,
   onlyScalesOrRestarts,
   taskObjections,
+  usernsObjections,
 } from './service-spec.ts';
 import { taskCountObjections } from './task-count.ts';
 import { unverifiedVolumes } from './volumes.ts';
@@ -190,6 +191,7 @@ export class Scope {
     const objections = [
       ...taskObjections(spec.task, facts),
       ...nodeObjections(spec, before, this.#nodePorts),
+      ...usernsObjections(spec, before, this.view),
       ...labelObjections({ user: this.user, spec, before, view: this.view }),
       ...(await routeSecretObjections(
         { user: this.user, spec, before, control: this.control, view: this.view },

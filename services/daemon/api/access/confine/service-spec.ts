@@ -3,6 +3,7 @@
  * reach the objects of another stack.
  */
 
+import type { ReadTx } from '#manager/state/store/types';
 import { coversStack, isSharedWith, type SharedKind, stackOf } from '#model/access/roles';
 import type { ClusterView } from '#model/alerts/records';
 import { deepEqual } from '#model/base/equal';
@@ -14,7 +15,7 @@ import { driverOf, networkName, overlayDriver } from '#model/network/network';
 import { readStored } from '#model/settings/read';
 import { settings } from '#model/settings/table';
 import type { ResourceView } from '#model/stored/stored-kind';
-import { isPrivateByDefault } from '#model/userns/mode';
+import { chosenUserns, isPrivate, isPrivateByDefault } from '#model/userns/mode';
 import {
   type Annotations,
   type ContainerSpec,
@@ -168,6 +169,22 @@ export function nodeObjections(
         : `port ${port} (programs of the nodes get their ports from ${ephemeralPorts.join(' to ')})`,
     ),
   ];
+}
+
+/** A service that was excepted from the default returns to the node's namespace without its label. */
+export function usernsObjections(
+  spec: ServiceSpec,
+  before: ServiceSpec | undefined,
+  view: Pick<ReadTx, 'cluster' | 'service'>,
+): readonly string[] {
+  const [cluster] = view.cluster.all();
+  const losesLabel = chosenUserns(before?.task) === 'private' && chosenUserns(spec.task) === '';
+  if (!losesLabel || !isPrivateByDefault(cluster)) return [];
+  const named = view.service.where('name', before?.annotations?.name.toLowerCase() ?? '');
+  return when(
+    named.some(({ id }) => !isPrivate(spec.task, id, cluster)),
+    `the node's user namespace (keep the label ${settings.userns.name}=private)`,
+  );
 }
 
 /** The kernel's default range for programs that ask for any free port. */
