@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import * as fc from 'fast-check';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { NodeConditions } from '../../conditions/node-conditions.ts';
@@ -143,4 +144,47 @@ test('runtimes: a script in place of a program, or none → a script', async (t)
     [await runtimes.isScript('runc'), await runtimes.isScript('crun')],
     [false, true],
   );
+});
+
+const firstId = 0x7000_0000;
+
+test('runtimes: a user namespace, on any node → only runc, or crun from 1.28 on', async (t) => {
+  const box = { name: 'box', path: 'runbox', args: [] };
+  const name = fc.constantFrom('', 'runc', 'crun', 'box');
+  const versions = fc.constantFrom('1.8.1', '1.21', '1.27.1', '1.28', '1.100');
+  const always = fc.asyncProperty(name, name, versions, async (defaultName, runtime, version) => {
+    const { kernel, install, choose } = await node(t, defaultName, [box]);
+    kernel.version = version;
+    await Promise.all([install('crun'), install('runbox')]);
+    const usual = (await choose({ runtime })).name;
+    const isOldCrun = usual === 'crun' && !['1.28', '1.100'].includes(version);
+    const choosing = choose({ runtime, firstId });
+    if (usual === 'box' || (isOldCrun && runtime === 'crun'))
+      await assert.rejects(choosing, /use runc; or .*shoal\.userns=host/);
+    else assert.equal((await choosing).name, isOldCrun ? 'runc' : usual);
+  });
+  await fc.assert(always, { seed: 1, numRuns: 40 });
+});
+
+test('runtimes: an older crun replaces 1.28 → the next user namespace gets runc', async (t) => {
+  const { folder, kernel, install, choose } = await node(t, '');
+  kernel.version = '1.28';
+  await install('crun');
+  assert.equal((await choose({ firstId })).name, 'crun');
+  kernel.version = '1.21';
+  await rm(join(folder, 'crun'));
+  await writeFile(join(folder, 'crun'), 'older', { mode: 0o755 });
+  assert.equal((await choose({ firstId })).name, 'runc');
+});
+
+test('runtimes: the probe of user namespaces fails → only those are refused, until a later probe', async (t) => {
+  const { clock, kernel, runtimes, choose } = await node(t, '');
+  kernel.userns = 'none can be made';
+  await assert.rejects(choose({ firstId }), /on this node none can be made/);
+  assert.equal(runtimes.known[0]?.usernsProblem, 'none can be made');
+  assert.equal((await choose()).name, 'runc');
+  kernel.userns = '';
+  await assert.rejects(choose({ firstId }), /none can be made/);
+  await clock.advance(60_000);
+  assert.equal((await choose({ firstId })).name, 'runc');
 });

@@ -159,7 +159,9 @@ export class NodeRuntimes implements OciRuntimes {
   /** Errors: failed_precondition. */
   async choose(request: ContainerRequest, isModule: boolean): Promise<OciRuntime> {
     if (request.firstId === undefined) return this.#choose(request, isModule);
-    if (this.#userns.problem !== '') await this.look();
+    // An older crun may have replaced the one that was tried.
+    const mayBeCrun = this.#unlessCrunIs(crunUsernsVersionMin) === '';
+    if (this.#userns.problem !== '' || mayBeCrun) await this.look();
     const usual = await this.#choose(request, isModule);
     const chosen = forUserNamespace(this.#known, usual, isModule || Boolean(request.runtime));
     if (typeof chosen !== 'string') return chosen;
