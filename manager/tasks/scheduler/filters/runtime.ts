@@ -7,7 +7,7 @@ import { usernsLackOf } from '#manager/model/userns-nodes';
 import { isWasm } from '#model/base/platform';
 import { chooseRuntime, needsWasm, runtimeOf } from '#model/service/runtimes';
 import { getsOwnUserns } from '#model/userns/mode';
-import type { Task } from '#proto/gen/swarm';
+import type { Cluster, Task } from '#proto/gen/swarm';
 import { countNodes, type Filter } from './filter.ts';
 
 export function runtimeFilter({ spec }: Task): Filter | undefined {
@@ -32,9 +32,13 @@ export function runtimeFilter({ spec }: Task): Filter | undefined {
 
 /** Whether a task needs one depends on the swarm's default, so this applies to all of them. */
 export function usernsFilter(task: Task): Filter {
+  let known: { readonly cluster: Cluster | undefined; readonly isNeeded: boolean } | undefined;
   return {
-    lacks: ({ node, swarm }) =>
-      getsOwnUserns(task, swarm.cluster) ? usernsLackOf(node, task.spec) : undefined,
+    lacks: ({ node, swarm: { cluster } }) => {
+      if (known === undefined || known.cluster !== cluster)
+        known = { cluster, isNeeded: getsOwnUserns(task, cluster) };
+      return known.isNeeded ? usernsLackOf(node, task.spec) : undefined;
+    },
     explain: (nodes) => `user namespaces not possible on ${countNodes(nodes)}`,
   };
 }
