@@ -65,6 +65,13 @@ test('compose: runtime → a label; a path → refused', () => {
   assert.throws(() => load('runtime: /bin/crun'), /not the name of a runtime/);
 });
 
+test('compose: userns_mode → a label; a mode that Shoal lacks → refused', () => {
+  for (const mode of ['private', 'host'])
+    assert.deepEqual(labelsOf(load(`userns_mode: ${mode}`)), { 'shoal.userns': mode });
+  assert.deepEqual(labelsOf(load('userns_mode: ""')), {});
+  assert.throws(() => load('userns_mode: keep-id'), /userns_mode/);
+});
+
 test("compose: the project's name in a label → a warning, unless the label names a secret", () => {
   const warningsOf = (labels: string): readonly string[] => {
     const file = `name: shop\nservices: {a: {image: b, deploy: {labels: ${labels}}}}`;

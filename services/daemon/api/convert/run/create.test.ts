@@ -90,6 +90,17 @@ describe('container create', () => {
     assert.equal(createRequestOf({ image: 'a' }, '', context).image, 'a', 'keys in any case');
   });
 
+  test('--userns or its label → the mode; another mode, or two different ones → refused', () => {
+    const Labels = { 'shoal.userns': 'private' };
+    assert.equal(requestOf({}, { UsernsMode: '' }).userns, undefined);
+    assert.equal(requestOf({}, { UsernsMode: 'host' }).userns, 'host');
+    assert.equal(requestOf({}, { UsernsMode: 'private' }).userns, 'private');
+    assert.equal(requestOf({ Labels }).userns, 'private');
+    assert.match(refusal({ Labels }, { UsernsMode: 'host' }), /contradicts the label/);
+    assert.match(refusal({}, { UsernsMode: 'auto' }), /want private or host/);
+    assert.match(refusal({ Labels: { 'shoal.userns': 'privat' } }), /^invalid_argument/);
+  });
+
   test('--volume-driver → for -v and for the image, but not for --mount', () => {
     const Mounts = [{ Type: 'volume', Source: 'b', Target: '/b' }];
     const host = { VolumeDriver: 'nfs', Binds: ['a:/a', '/etc:/etc'], Mounts };
