@@ -182,6 +182,21 @@ test('clear: the tunnel cannot be removed → says so instead of rejecting', asy
   assert.equal(await networks.clear(), false);
 });
 
+test('retain: containers without a network → only those of an earlier run lose their namespaces', async () => {
+  const none = { taskId: '', kind: 'none', networks: [], isInternal: false } as const;
+  const earlier = bench([]);
+  await earlier.networks.start();
+  for (const id of ['gone', 'kept', 'again']) await earlier.networks.attach(id, none);
+  await earlier.networks.stop();
+  const { networks } = bench([], { kernel: earlier.kernel });
+  await networks.start();
+  for (const id of ['again', 'new']) await networks.attach(id, none);
+  await networks.retain(['kept']);
+  const left = ['gone', 'kept', 'again', 'new'].filter((id) => networks.has(id));
+  assert.deepEqual(left, ['kept', 'again', 'new']);
+  await networks.stop();
+});
+
 test('removeMesh: an earlier run made the tunnel → it is removed', async () => {
   const earlier = bench([gateway]);
   await earlier.networks.start();

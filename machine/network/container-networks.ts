@@ -362,7 +362,7 @@ export class ContainerNetworks {
     await this.#wireguard.retain();
     await this.#lans.retain(kept);
     await this.#gateway.retain(kept);
-    await this.#isolated.retain(kept);
+    await this.#isolated.removeLeftovers(kept);
   }
 
   /**

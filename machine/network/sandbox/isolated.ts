@@ -14,6 +14,8 @@ export class IsolatedNamespaces {
   readonly #executor: NetworkExecutor;
   /** Short container ids. */
   readonly #known = new Set<string>();
+  /** Those of an earlier run whose containers have not been attached again. */
+  readonly #leftovers = new Set<string>();
 
   constructor(options: IsolatedOptions, executor: NetworkExecutor) {
     this.#options = options;
@@ -25,6 +27,7 @@ export class IsolatedNamespaces {
     const start = this.#nameOf('');
     for (const name of await this.#executor.kernel.listNamespaces(start)) {
       this.#known.add(name.slice(start.length));
+      this.#leftovers.add(name.slice(start.length));
     }
   }
 
@@ -35,6 +38,7 @@ export class IsolatedNamespaces {
   /** Creates the container's namespace and resolves to its path. Idempotent. */
   async attach(containerId: string, firstId?: number): Promise<string> {
     const name = this.#nameOf(containerId);
+    this.#leftovers.delete(shortId(containerId));
     if (!this.has(containerId)) {
       await this.#executor.submit(name, [
         {
@@ -55,6 +59,11 @@ export class IsolatedNamespaces {
       { namespace: undefined, operations: [{ kind: 'delete-namespace', name }] },
     ]);
     this.#known.delete(shortId(containerId));
+  }
+
+  /** Unlike `retain`, this spares a container that was attached after the caller made its list. */
+  async removeLeftovers(keptIds: readonly string[]): Promise<void> {
+    await this.retain([...keptIds, ...this.#known.difference(this.#leftovers)]);
   }
 
   async retain(containerIds: Iterable<string>): Promise<void> {
