@@ -41,7 +41,7 @@ async function sameInBoth<T>(work: (mode: string) => Promise<T>): Promise<T> {
 }
 
 async function listArchive(...args: string[]): Promise<string> {
-  const script = 'set -o pipefail; docker "$@" | tar -tv --numeric-owner';
+  const script = 'set -o pipefail; docker "$@" | tar -tvi --numeric-owner';
   const words = ['-c', script, '-', '-H', `unix://${lab.socket('w1')}`, ...args];
   const lines = (await mustRun('bash', words)).replace(/ +\d+ \S+ \d\d:\d\d/g, '').split('\n');
   return lines.sort().join('\n');
@@ -190,7 +190,8 @@ async function swarmDefault(): Promise<void> {
   for (const host of ['m1', 'w1']) await lab.lab('kill', host);
   await lab.lab('start', 'w1');
   const map = ['run', '--rm', '--network', 'none', 'busybox', 'cat', '/proc/self/uid_map'];
-  assert.match(await waitFor('a container', deadlineMs, () => docker(...map)), / 65536$/m);
+  await waitFor('the daemon', deadlineMs, () => docker('ps'));
+  assert.match(await docker(...map), / 65536$/m);
   await lab.lab('start', 'm1');
   await waitFor('the leader', deadlineMs, () => shoal('service ls'));
   for (const name of names) await shoal(`service update --detach --force ${name}`);

@@ -1,6 +1,5 @@
 /** Reads a service: long and short forms lead to the same value. */
 
-import { settings } from '#model/settings/table';
 import { httpCheck, runtimeName } from '#model/settings/types/container';
 import { ignore } from '../document/findings.ts';
 import { errorAt, isList, isMap } from '../document/node.ts';
@@ -84,6 +83,16 @@ const networkMode: Reader<'host' | 'none' | undefined> = (node) => {
   return ignore(node, `${reason}, so the service is on the networks of the stack`);
 };
 
+const usernsMode: Reader<'private' | 'host' | undefined> = (node) => {
+  const mode = text(node);
+  if (mode === 'private' || mode === 'host') return mode;
+  if (mode === '') return undefined;
+  // These are Podman's. Any other word may be a mistyped `private`.
+  const isKnown = /^(auto|keep-id|nomap|ns|container)(:|$)/.test(mode);
+  if (isKnown) return ignore(node, 'only private and host take effect');
+  throw errorAt(node, 'must be private or host');
+};
+
 /** Memory and swap together; -1 means any amount of swap. */
 const memswapLimit: Reader<number> = (node) => (text(node) === '-1' ? -1 : bytes(node));
 
@@ -96,7 +105,7 @@ export const readService = shape(
     platform: text,
     pull_policy: text,
     runtime: parsed(runtimeName.parse),
-    userns_mode: parsed(settings.userns.type.parse),
+    userns_mode: usernsMode,
     command,
     entrypoint,
     environment,

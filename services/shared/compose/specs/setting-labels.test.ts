@@ -65,11 +65,12 @@ test('compose: runtime → a label; a path → refused', () => {
   assert.throws(() => load('runtime: /bin/crun'), /not the name of a runtime/);
 });
 
-test('compose: userns_mode → a label; a mode that Shoal lacks → refused', () => {
+test("compose: userns_mode → a label; Podman's modes → ignored; a mistyped one → refused", () => {
   for (const mode of ['private', 'host'])
     assert.deepEqual(labelsOf(load(`userns_mode: ${mode}`)), { 'shoal.userns': mode });
   assert.deepEqual(labelsOf(load('userns_mode: ""')), {});
-  assert.throws(() => load('userns_mode: keep-id'), /userns_mode/);
+  assert.deepEqual(labelsOf(load('userns_mode: keep-id')), {});
+  assert.throws(() => load('userns_mode: privat'), /userns_mode.*private or host/);
 });
 
 test("compose: the project's name in a label → a warning, unless the label names a secret", () => {
