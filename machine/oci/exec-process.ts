@@ -1,5 +1,7 @@
 /** Renders the OCI process of a command that runs in an existing container. */
 
+import { ShoalError } from '#lib/errors';
+import { idCount, tooHigh } from '#model/userns/ids';
 import type { ProcessRequest } from '../runtime/process.ts';
 import { renderCapabilities } from './capabilities.ts';
 import { mergeEnv } from './command.ts';
@@ -50,11 +52,16 @@ export function renderExecProcess(
   const { hasTerminal, size, isPrivileged, workingDirectory } = request;
   const terminal = hasTerminal && !inherited.env.some((entry) => entry.startsWith('TERM='));
   const profile = isPrivileged && apparmorProfile !== undefined ? 'unconfined' : apparmorProfile;
+  const user = request.user === '' ? inherited.user : resolveUser(request.user, groups, users);
+  if (spec.linux.uidMappings !== undefined && Math.max(user.uid, user.gid) >= idCount) {
+    const reason = `${tooHigh}, the last id of the container's user namespace`;
+    throw new ShoalError('invalid_argument', `user ${request.user} ${reason}`);
+  }
   return processJson({
     ...inherited,
     terminal: hasTerminal,
     ...(size === undefined ? {} : { consoleSize: { height: size.rows, width: size.columns } }),
-    ...(request.user === '' ? {} : { user: resolveUser(request.user, groups, users) }),
+    user,
     args: request.command,
     env: mergeEnv([...inherited.env, ...(terminal ? ['TERM=xterm'] : [])], request.env),
     cwd: workingDirectory || inherited.cwd,

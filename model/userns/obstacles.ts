@@ -10,7 +10,7 @@ import { settings, topicOf } from '../settings/table.ts';
 import { idCount, tooHigh } from './ids.ts';
 
 /** The way out of each refusal. */
-export const hostAdvice = `give the container the label ${settings.userns.name}=host`;
+export const hostAdvice = `let an admin choose the node's (--userns host, userns_mode: host, or the label ${settings.userns.name}=host)`;
 
 /** `subject` is the service or the container. */
 export function cannotBePrivate(subject: string, reason: string): ShoalError {

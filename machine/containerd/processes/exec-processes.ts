@@ -271,6 +271,10 @@ export class ExecProcesses {
       throw new ShoalError('not_found', `No such container: ${containerId}`);
     }
     const { record, task } = observed;
+    if (task?.status === Status.UNKNOWN) {
+      const message = `container ${record.request.name} runs, but its containerd shim does not answer`;
+      throw new ShoalError('failed_precondition', `${message}: try again later`);
+    }
     if (task?.status !== Status.RUNNING) {
       throw new ShoalError('failed_precondition', `Container ${containerId} is not running`);
     }

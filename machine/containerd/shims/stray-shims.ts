@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { unlessMissing } from '#lib/errors';
 import { readProcNet } from '#lib/linux/kernel-files';
 import { signalProcess } from '#lib/process/start';
-import { parentOf } from '#lib/process-identity';
+import { activityOf, parentOf } from '#lib/process-identity';
 import { findShimProcesses, listProcesses, readBundles, type ShimProcess } from './find-shims.ts';
 
 /** Parses /proc/net/unix: the path of each socket that has one, by the text of its link in /proc. */
@@ -27,8 +27,11 @@ async function socketOf(pid: number, paths: ReadonlyMap<string, string>) {
   return undefined;
 }
 
+/** A shim that hangs does not reap the processes that have ended. */
 async function hasChildren(pid: number): Promise<boolean> {
-  return (await listProcesses()).some((other) => parentOf(other) === pid);
+  const isChild = (other: number): boolean =>
+    parentOf(other) === pid && activityOf(other) !== undefined;
+  return (await listProcesses()).some(isChild);
 }
 
 /** Returns the shims that it has ended. Keeps each that has a process, or that a bundle names. */

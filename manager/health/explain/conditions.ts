@@ -174,7 +174,7 @@ function runtime(scope: Scope, task: Task, filter: Filter): Words[] {
 function userns(scope: Scope, _task: Task, filter: Filter): Words[] {
   const hints = (info: NodeInfo): Hint[] => [
     hint(`On ${nodeName(scope, info.node)}: ${filter.lacks(info)}`),
-    hint(`Or ${hostAdvice}`),
+    hint(`Or, for the user namespace, ${hostAdvice}`),
   ];
   return [{ reason: 'needs its own user namespace', hints }];
 }

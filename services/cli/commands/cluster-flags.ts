@@ -15,6 +15,7 @@ import { flaggedLabels } from './setting-flags.ts';
 
 export interface ClusterFlags extends ConsentFlags {
   readonly publicTraffic?: string;
+  readonly defaultUserns?: string;
   readonly allow?: readonly string[];
   /** A path, until `withAuthorityRoots` has put the file's certificates in its place. */
   readonly acmeCa?: string;

@@ -35,7 +35,7 @@ import {
   type SignatureFlags,
 } from './signatures.ts';
 import { addUnlockCommands, printUnlockHelp } from './unlock.ts';
-import { becomesPrivate, printKeptServices, privateByDefaultText } from './userns.ts';
+import { isPrivateIn, printKeptServices, privateByDefaultText } from './userns.ts';
 
 const listenDefault = '0.0.0.0:2377';
 const advertiseText = 'Where other nodes reach this one (IP or interface, optional :PORT)';
@@ -187,10 +187,11 @@ async function update(context: Context, flags: ClusterFlags & SignatureFlags): P
   const warnings = rules ? await checkNodes(context) : [];
   const labels = rules === undefined ? {} : { Labels: { ...body.Labels, [label]: rules } };
   await requireConsent(context, flags, findingsOf(Spec, body));
-  if (becomesPrivate(Spec, body)) await printKeptServices(context);
+  const asksForPrivate = flags.defaultUserns !== undefined && isPrivateIn(body);
+  if (asksForPrivate) await printKeptServices(context, Spec);
   await client.post('/swarm/update', { query, body: { ...body, ...labels } });
   context.print('Swarm updated.\n');
-  if (becomesPrivate(Spec, body)) context.print(privateByDefaultText);
+  if (asksForPrivate) context.print(privateByDefaultText);
   if (flags.dashboardHost) printDashboardLink(context, flags.dashboardHost);
   const wasLocked = Spec.EncryptionConfig?.AutoLockManagers === true;
   if (flags.autolock === true && !wasLocked) await printUnlockHelp(context);

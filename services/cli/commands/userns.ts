@@ -5,19 +5,23 @@ import type { ClusterSpecJson } from '#services/shared/api-types/specs';
 import type { UsernsJson } from '#services/shared/api-types/userns';
 import type { Context } from '../context.ts';
 
-export function becomesPrivate(before: ClusterSpecJson, after: ClusterSpecJson): boolean {
-  const [was, is] = [before, after].map(({ Labels }) => readStored(Labels, settings.defaultUserns));
-  return was !== 'private' && is === 'private';
+export function isPrivateIn({ Labels }: ClusterSpecJson): boolean {
+  return readStored(Labels, settings.defaultUserns) === 'private';
 }
 
 /** Says nothing if the leader is about to refuse the change, and to say why. */
-export async function printKeptServices(context: Context): Promise<void> {
+export async function printKeptServices(context: Context, before: ClusterSpecJson): Promise<void> {
   const { Services, NodeProblems } = await context.client().get<UsernsJson>('/shoal/v1/userns');
-  const lines = Services.flatMap(({ Name, Label, Obstacle }) => {
+  const lines = Services.flatMap(({ Name, Label, Obstacle, IsPrivate }) => {
+    const isKept = isPrivateIn(before)
+      ? !IsPrivate
+      : Label === 'host' || (Label === '' && Obstacle !== '');
     const reason = Label === 'host' ? `it has the label ${settings.userns.name}=host` : Obstacle;
-    return Label === 'private' || reason === '' ? [] : [`  ${Name}: ${reason}\n`];
+    return isKept
+      ? [`  ${Name}: ${reason || 'it no longer needs to: update it with --userns private'}\n`]
+      : [];
   });
-  if (lines.length === 0 || NodeProblems.length > 0) return;
+  if (lines.length === 0 || (NodeProblems.length > 0 && !isPrivateIn(before))) return;
   context.print(`These services keep the user namespace of their nodes:\n${lines.sort().join('')}`);
 }
 

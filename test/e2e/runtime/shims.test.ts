@@ -1,4 +1,5 @@
 /** Tasks that share shims: what a dead or hanging shim takes with it, and what outlives containerd. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import {
@@ -13,6 +14,7 @@ import {
 import { dirname, join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { nullLogger } from '#lib/log';
+import { signalProcess } from '#lib/process/start';
 import { identify, parentOf } from '#lib/process-identity';
 import type { ContainerdRuntime } from '#machine/containerd/containerd';
 import { findShimProcesses, findShims } from '#machine/containerd/shims/find-shims';
@@ -20,6 +22,7 @@ import { callTtrpc } from '#machine/containerd/shims/ttrpc';
 import { plainExecRequest } from '#machine/oci/exec-process';
 import { ownId, readLogs, requestOf } from '#machine/runtime/testing/runtime-suite';
 import type { ContainerRequest } from '#machine/runtime/types';
+import { long } from '../support/long.ts';
 import { expectedRuntime, runtimesCommand } from '../support/runtimes.ts';
 import { createFixture, type Fixture, image, load, never, skipReason, until } from './support.ts';
 
@@ -228,6 +231,23 @@ async function restartBesideHangingShim(): Promise<void> {
   await assertWorks(hung);
 }
 
+async function killedBesideHangingShim(): Promise<void> {
+  const [hung, other] = [await start('shop.a.1'), await start('blog.a.1')];
+  const killed = runtime.daemon?.pid ?? 0;
+  await runtime.close();
+  process.kill(hung.shim, 'SIGSTOP');
+  try {
+    process.kill(killed, 'SIGKILL');
+    await until('it has ended', async () => (await identify(killed)) === undefined);
+    runtime = await fixture.open();
+    await runtime.containers.wait(hung.id, never);
+    await until('the shim has ended', async () => (await identify(hung.shim)) === undefined);
+  } finally {
+    signalProcess(hung.shim, 'SIGCONT');
+  }
+  await assertWorks(other);
+}
+
 describe('shared shims', { skip: skipReason() ?? false }, () => {
   before(async () => {
     fixture = await createFixture();
@@ -250,6 +270,11 @@ describe('shared shims', { skip: skipReason() ?? false }, () => {
   it(
     'containerd has left parts of a bundle, and a socket → they go with the container',
     leftBundles,
+  );
+  it(
+    'containerd is killed while a shim hangs → that shim ends with its containers',
+    long,
+    killedBesideHangingShim,
   );
   it('creations hang → other tasks start, and answer their checks', hangingCreations);
   it(

@@ -198,6 +198,10 @@ async function swarmDefault(): Promise<void> {
   const next = await Promise.all(names.map((name, at) => containerOf(name, first[at])));
   const isPrivate = (await Promise.all(next.map(firstIdOf))).map(Boolean);
   assert.deepEqual(isPrivate, [true, false, false, false]);
+  const former = await containerOf('host');
+  await shoal('service update --detach --userns= host');
+  assert.notEqual(await firstIdOf(await containerOf('host', former)), 0);
+  assert.match(await shoal('swarm update --default-userns private'), /:\n +nice: .*\n +reader/);
 }
 
 async function assertSeparate(count: number): Promise<void> {

@@ -454,7 +454,12 @@ function plainOption(settings: PlainOption, isUpdate: boolean): Option {
   const option = new Option(flags, text);
   if (choices !== undefined) option.choices(choices);
   const check = option.parseArg;
-  if (check && plain) option.argParser((value, previous) => check(plain(value), previous));
+  if (check && plain) {
+    // An empty default is no choice, but takes the setting back.
+    option.argParser((value, previous) =>
+      value === initial ? value : check(plain(value), previous),
+    );
+  }
   if (isRepeatable === true) option.argParser(collect);
   // Only named in the help: the manager fills in what a spec leaves out.
   if (initial !== undefined && !isUpdate) option.default(undefined, initial);

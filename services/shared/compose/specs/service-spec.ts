@@ -56,6 +56,10 @@ function settingLabels(
     const advice = 'remove one, in a later file with !reset';
     throw scope.errorIn('healthcheck', `has both test and http in its health check: ${advice}`);
   }
+  const label = labels?.[settings.userns.name];
+  if (userns_mode && label && label !== userns_mode) {
+    throw scope.errorIn('userns_mode', `contradicts its label ${settings.userns.name}: remove one`);
+  }
   const variables = secrets.flatMap(({ env, source, target = source }) =>
     env === undefined ? [] : [`${env}=${target}`],
   );

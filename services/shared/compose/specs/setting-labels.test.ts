@@ -70,6 +70,8 @@ test("compose: userns_mode → a label; Podman's modes → ignored; a mistyped o
     assert.deepEqual(labelsOf(load(`userns_mode: ${mode}`)), { 'shoal.userns': mode });
   assert.deepEqual(labelsOf(load('userns_mode: ""')), {});
   assert.deepEqual(labelsOf(load('userns_mode: keep-id')), {});
+  const both = load('userns_mode: host, labels: {shoal.userns: private}');
+  assert.throws(() => labelsOf(both), /contradicts/);
   assert.throws(() => load('userns_mode: privat'), /userns_mode.*private or host/);
 });
 

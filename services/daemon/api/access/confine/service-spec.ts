@@ -183,7 +183,7 @@ export function usernsObjections(
   const named = view.service.where('name', before?.annotations?.name.toLowerCase() ?? '');
   return when(
     named.some(({ id }) => !isPrivate(spec.task, id, cluster)),
-    `the node's user namespace (keep the label ${settings.userns.name}=private)`,
+    `the node's user namespace by dropping the label ${settings.userns.name}=private`,
   );
 }
 

@@ -1,6 +1,6 @@
 /** Converts what a container may use of its node, in both directions. */
 
-import { explain } from '#lib/errors';
+import { explain, ShoalError } from '#lib/errors';
 import type { StandaloneRequest } from '#machine/containers/standalone/types';
 import {
   cgroupPathOf,
@@ -14,7 +14,6 @@ import {
   isDevicePermissions,
   parseDeviceRule,
 } from '#model/kernel/devices';
-import { read } from '#model/settings/read';
 import { type Labels, settings } from '#model/settings/table';
 import { runtimeName } from '#model/settings/types/container';
 import type { GpuRequest } from '#model/settings/types/gpus';
@@ -134,17 +133,21 @@ function runtimeOf(host: Reader): string {
 
 /** Docker's client accepts only `--userns host`, so its users write the label. An image's does not count. */
 export function usernsOf(host: Reader, labels: Labels): Pick<StandaloneRequest, 'userns'> {
-  const [sent, label] = [host.text('UsernsMode'), read(labels, settings.userns) ?? ''];
+  const { name } = settings.userns;
+  const [sent, label = ''] = [host.text('UsernsMode'), labels[name]];
   const userns = sent || label;
   if (label !== '' && userns !== label) {
-    throw invalidJson(
-      host.path('UsernsMode'),
-      `"${sent}" contradicts the label ${settings.userns.name}=${label}`,
+    throw new ShoalError(
+      'invalid_argument',
+      `--userns ${sent} contradicts the label ${name}=${label}`,
     );
   }
   if (userns === 'private' || userns === 'host') return { userns };
   if (userns === '') return {};
-  throw invalidJson(host.path('UsernsMode'), `invalid mode "${sent}": want private or host`);
+  throw new ShoalError(
+    'invalid_argument',
+    `invalid user namespace "${userns}": want private or host`,
+  );
 }
 
 export function accessOf(host: Reader, peers: Peers): NodeAccess {
