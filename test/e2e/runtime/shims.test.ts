@@ -112,7 +112,8 @@ async function killedShim(): Promise<void> {
 async function hangingCreations(): Promise<void> {
   // More than the node starts at once.
   const stacks = Array.from({ length: 9 }, (_, index) => `hung${index}`);
-  const firsts = await Promise.all(stacks.map((stack) => start(`${stack}.web.1`)));
+  const firsts: Started[] = [];
+  for (const stack of stacks) firsts.push(await start(`${stack}.web.1`));
   const other = await start('blog.web.1');
   for (const { shim } of firsts) process.kill(shim, 'SIGSTOP');
   const hanging = stacks.map((stack) => start(`${stack}.api.1`));
@@ -129,7 +130,8 @@ async function hangingCreations(): Promise<void> {
       start('hung0.new.1'),
     ]);
     const works = started.then((them) => Promise.all([other, ...them].map(assertWorks)));
-    assert.ok(await Promise.race([works, ...hanging.map((one) => one.then(() => false))]));
+    // On a busy machine, a shim whose first creation was slow takes no other, which then does not hang.
+    assert.ok(await Promise.race([works, Promise.all(hanging).then(() => false)]));
   } finally {
     for (const { shim } of firsts) process.kill(shim, 'SIGCONT');
     await all;

@@ -44,7 +44,11 @@ async function listArchive(...args: string[]): Promise<string> {
   const script = 'set -o pipefail; docker "$@" | tar -tvi --numeric-owner';
   const words = ['-c', script, '-', '-H', `unix://${lab.socket('w1')}`, ...args];
   const lines = (await mustRun('bash', words)).replace(/ +\d+ \S+ \d\d:\d\d/g, '').split('\n');
-  return lines.sort().join('\n');
+  // crun 1.21 makes mount points sticky, and runc, which steps in for it, does not.
+  return lines
+    .map((line) => line.replace('drwxr-xr-t', 'drwxr-xr-x'))
+    .sort()
+    .join('\n');
 }
 
 async function sameView(): Promise<void> {
