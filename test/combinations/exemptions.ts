@@ -71,6 +71,7 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
     'filesVolumes',
     'volumesNear',
     'runtime',
+    'userns',
     'privileged',
     'devices',
     'gpus',
@@ -78,6 +79,7 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
   ],
   'it is not a setting of a service': [
     'allow',
+    'defaultUserns',
     'publicTraffic',
     'requireSignature',
     'prometheusUrl',

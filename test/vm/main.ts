@@ -2,6 +2,7 @@
  * `npm run e2e:vm [-- SUITE...]`: tests on virtual machines what namespaces cannot show. Each suite
  * boots its own guests, and its tests build on one another. Needs root.
  */
+
 import { mkdirSync, rmSync } from 'node:fs';
 import { after, before, describe } from 'node:test';
 import { removeLeftovers } from '../e2e/runner/leftovers.ts';
@@ -17,6 +18,7 @@ import { publicAddresses } from './public.ts';
 import { restarts } from './restarts.ts';
 import { takeover } from './takeover.ts';
 import { upgrade } from './upgrade.ts';
+import { userns } from './userns.ts';
 
 const suites: Readonly<Record<string, (lab: VmLab) => void>> = {
   fresh(lab: VmLab): void {
@@ -44,6 +46,13 @@ const suites: Readonly<Record<string, (lab: VmLab) => void>> = {
   takeover(lab: VmLab): void {
     before(() => lab.up('--package', 'none'));
     takeover(lab);
+  },
+  userns(lab: VmLab): void {
+    before(async () => {
+      await lab.buildCheckout();
+      await lab.up('--managers', '1', '--workers', '0', '--package', await currentPackage());
+    });
+    describe('examples', () => userns(lab));
   },
   availability(lab: VmLab): void {
     before(async () => {

@@ -22,7 +22,7 @@ const late = async (): Promise<never> => {
 /** Runs a command in a container. `answers` replaces responses of containerd. */
 async function exec(answers: Record<string, () => Promise<unknown>>): Promise<unknown> {
   const execFolder = await mkdtemp(join(tmpdir(), 'shoal-exec-'));
-  const spec = jsonAny(typeUrls.spec, '{"process":{"env":[],"rlimits":[]}}');
+  const spec = jsonAny(typeUrls.spec, '{"process":{"env":[],"rlimits":[]},"linux":{}}');
   const done = async (): Promise<object> => ({});
   const clients = {
     containers: { get: async () => ({ container: createContainer({ id: 'c', spec }) }) },

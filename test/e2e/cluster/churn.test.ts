@@ -1,4 +1,7 @@
-/** Starts and removes containers while the daemon and containerd are killed, and looks for leftovers. */
+/**
+ * Starts and removes containers while the daemon and containerd are killed, and looks for leftovers.
+ * With `SHOAL_LAB_USERNS=private`, they have user namespaces.
+ */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { seededRandom } from '#lib/random';

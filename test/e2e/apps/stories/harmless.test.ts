@@ -2,25 +2,20 @@
  * Each example takes a harmless change twice, without a terminal and without `--yes`. The change
  * replaces all tasks, after clients have made them write their data.
  */
+
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import type { UsernsJson } from '#services/shared/api-types/userns';
 import { waitFor } from '../../support/wait.ts';
 import { Author } from '../clients/author.ts';
 import { request } from '../clients/curl.ts';
+import { examples } from '../examples.ts';
 import { AppsLab, deadlineMs, domain, exampleCommand, password } from '../lab.ts';
 
 const lab = new AppsLab(2);
-
-interface Example {
-  readonly stack: string;
-  readonly images: readonly string[];
-  readonly secrets: readonly string[];
-  readonly flags?: readonly string[];
-  /** Writes data. Throws unless the data of earlier rounds is there. */
-  readonly use: (round: number) => Promise<unknown>;
-}
+const isPrivate = process.env.SHOAL_LAB_USERNS === 'private';
 
 async function visit(path: string, ...flags: readonly string[]): Promise<string> {
   await lab.trustRoutes();
@@ -71,47 +66,15 @@ async function collect(round: number): Promise<void> {
   });
 }
 
-/** The story `wasm` has that example, which needs another runtime. */
-const examples: Readonly<Record<string, Example>> = {
-  shop: {
-    stack: 'shop',
-    images: ['node', 'postgres'],
-    secrets: ['db-password'],
-    flags: ['--build'],
-    use: order,
-  },
-  album: {
-    stack: 'album',
-    images: ['node', 'postgres'],
-    secrets: ['db-password'],
-    flags: ['--build', '--prune'],
-    use: upload,
-  },
-  wordpress: {
-    stack: 'blog',
-    images: ['mariadb', 'wordpress'],
-    secrets: ['db-password', 'root-password'],
-    use: comment,
-  },
-  galera: {
-    stack: 'galera',
-    images: ['mariadb'],
-    secrets: ['password', 'root-password'],
-    use: insert,
-  },
-  'redis-ha': { stack: 'cache', images: ['redis'], secrets: [], use: push },
-  monitoring: {
-    stack: 'monitoring',
-    images: ['prometheus', 'node-exporter', 'syslog-ng'],
-    secrets: [],
-    use: collect,
-  },
-  'postgres-ha': {
-    stack: 'store',
-    images: ['shop', 'postgres-17'],
-    secrets: ['db-password', 'admin-password'],
-    use: order,
-  },
+/** By example. Each writes data, and throws unless the data of earlier rounds is there. */
+const uses: Readonly<Record<string, (round: number) => Promise<unknown>>> = {
+  shop: order,
+  album: upload,
+  wordpress: comment,
+  galera: insert,
+  'redis-ha': push,
+  monitoring: collect,
+  'postgres-ha': order,
 };
 
 /** Returns a stack file that gives each service of the stack another variable. */
@@ -124,6 +87,13 @@ async function changeOf(stack: string, round: number): Promise<string> {
   return file;
 }
 
+async function assertNoRoot(): Promise<void> {
+  const { Services } = await lab.get<UsernsJson>('m1', '/shoal/v1/userns');
+  assert.ok(
+    Services.length > 0 && Services.every(({ IsPrivate, RunsAsRoot }) => IsPrivate && !RunsAsRoot),
+  );
+}
+
 describe('a harmless change, twice', () => {
   before(async () => {
     await lab.start();
@@ -131,8 +101,12 @@ describe('a harmless change, twice', () => {
   });
   after(() => lab.down());
 
-  for (const [name, { stack, images, secrets, flags = [], use }] of Object.entries(examples)) {
-    test(`${name} → needs no --yes, and keeps its data`, async (t) => {
+  for (const [name, { stack, images, secrets, flags = [], hasHostAccess }] of Object.entries(
+    examples,
+  )) {
+    const skip = hasHostAccess && isPrivate && "needs the nodes' user namespace";
+    test(`${name} → needs no --yes, and keeps its data`, { skip }, async (t) => {
+      const use = uses[name] ?? assert.fail(name);
       const deploy = (...more: readonly string[]): Promise<string> =>
         lab.deploy(name, stack, domain, ...flags, ...more);
       t.after(() => lab.cli(`stack rm ${stack}`));
@@ -144,6 +118,7 @@ describe('a harmless change, twice', () => {
         await deploy('-c', await changeOf(stack, round));
         await use(round);
       }
+      if (isPrivate) await assertNoRoot();
     });
   }
 });
