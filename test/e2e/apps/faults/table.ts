@@ -57,7 +57,7 @@ async function fillDisk(lab: AppsLab, host: string): Promise<Repair> {
     while sleep 1; do cat /dev/zero >>"$0"; done`;
   const pid = await lab.spawn(host, 'ballast', 'sh', '-c', script, ballast);
   return async () => {
-    await lab.mustExec(host, 'kill', '--', `-${pid}`);
+    await lab.mustExec(host, 'sh', '-c', `kill -TERM -${pid}`);
     rmSync(ballast);
   };
 }
