@@ -71,6 +71,16 @@ async function partition(lab: VmLab): Promise<void> {
   await assertWebOnBothNodes(lab);
 }
 
+/** ufw drops all packets while it reloads, which can outlast the lab's ssh connection to a slow guest. */
+async function reloadUfw(lab: VmLab, host: string): Promise<void> {
+  await lab.sh(host, 'systemd-run --unit reload-ufw --remain-after-exit ufw reload');
+  const state = await eventually('ufw has reloaded', async () => {
+    const found = await lab.sh(host, 'systemctl show --property SubState --value reload-ufw');
+    return found !== 'running' && found;
+  });
+  assert.equal(state, 'exited');
+}
+
 export function network(lab: VmLab): void {
   test('a published port → each node leads to the replicas of both', () =>
     assertWebOnBothNodes(lab));
@@ -83,7 +93,7 @@ export function network(lab: VmLab): void {
   test('a port without a rule → ufw drops its packets, and doctor names the rule', () =>
     closedPort(lab));
   test('ufw reload → all traffic goes on', async () => {
-    await Promise.all(hosts.map((host) => lab.sh(host, 'ufw reload')));
+    await Promise.all(hosts.map((host) => reloadUfw(lab, host)));
     await awaitWeb(lab);
     await awaitPair(lab, 'plain');
     await awaitPair(lab, 'vault');
