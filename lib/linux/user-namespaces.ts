@@ -1,5 +1,7 @@
 /** Creates user namespaces, and mounts that show the owners of files as such a namespace maps them. */
+
 import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { Limiter } from '../limiter.ts';
 import { withUnshared } from '../process/unshare.ts';
 import { call } from './native.ts';
 
@@ -19,6 +21,8 @@ const idmapAttribute = 0x10_0000n;
 const privatePropagation = 0x4_0000n;
 /** NS_GET_USERNS. */
 const getOwner = 0xb701;
+/** Each that is made at the same time needs a shell of its own. */
+const turns = new Limiter(2);
 
 /**
  * Calls `work` with a process in a new user namespace, which owns the `others` that are made with it,
@@ -30,10 +34,11 @@ export function withUserNamespace<T>(
   work: (pid: number) => Promise<T>,
 ): Promise<T> {
   const map = rows.map(({ inside, outside, count }) => `${inside} ${outside} ${count}\n`).join('');
-  return withUnshared(['--user', ...others], (pid) => {
+  const mapAndWork = (pid: number): Promise<T> => {
     for (const file of ['uid_map', 'gid_map']) writeFileSync(`/proc/${pid}/${file}`, map);
     return work(pid);
-  });
+  };
+  return turns.run(() => withUnshared(['--user', ...others], mapAndWork));
 }
 
 /** Returns a descriptor, which keeps the new namespace alive. */

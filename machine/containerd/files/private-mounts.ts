@@ -47,7 +47,7 @@ export class PrivateMounts {
     const options = ['--mount', '--propagation', 'slave'];
     const mountIn = async (pid: number): Promise<PrivateMounts> => {
       const process = `/proc/${pid}`;
-      await mount([`--mount=${process}/ns/mnt`, `--wd=${process}/cwd`], [...args, point]);
+      await mount([`--mount=${process}/ns/mnt`, `--wd=${process}/root${folder}`], [...args, point]);
       const namespace = await open(`${process}/ns/mnt`, 'r');
       try {
         const flags = pathOnly | constants.O_DIRECTORY;
@@ -57,7 +57,7 @@ export class PrivateMounts {
         throw error;
       }
     };
-    return withUnshared(options, mountIn, folder).catch((error: unknown) => {
+    return withUnshared(options, mountIn).catch((error: unknown) => {
       throw cannotMount(error);
     });
   }

@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parentOf } from '../process-identity.ts';
+import { withUnshared } from './unshare.ts';
+
+const skip = process.platform !== 'linux' && 'needs Linux';
+/** Without options, unshare(1) needs no privileges. */
+const shellOfUse = (): Promise<number> => withUnshared([], async (pid) => parentOf(pid));
+
+test('unshare: uses in turn → one shell; at the same time → one each', { skip }, async () => {
+  const first = await shellOfUse();
+  assert.equal(await shellOfUse(), first);
+  assert.equal(new Set(await Promise.all([shellOfUse(), shellOfUse()])).size, 2);
+});
+
+test('unshare: the program or the work fails → that error, and the next use works', {
+  skip,
+}, async () => {
+  await assert.rejects(
+    withUnshared(['--no-such-option'], () => assert.fail()),
+    {
+      code: 'unavailable',
+      message: /no-such-option/,
+    },
+  );
+  await assert.rejects(
+    withUnshared([], () => Promise.reject(new Error('of the work'))),
+    /of the work/,
+  );
+  assert.ok((await shellOfUse()) > 1);
+});
