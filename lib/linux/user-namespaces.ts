@@ -18,6 +18,8 @@ const pathFlag = { empty: 0x1000, recursive: 0x8000 } as const;
 const treeFlag = { clone: 1, closeOnExec: 0o2000000 } as const;
 const fromEmptyPath = 4;
 const idmapAttribute = 0x10_0000n;
+/** NOSUID, NODEV and NOEXEC. */
+const lockedAttributes = 0b1110n;
 const privatePropagation = 0x4_0000n;
 /** NS_GET_USERNS. */
 const getOwner = 0xb701;
@@ -56,19 +58,49 @@ export function openOwnerOf(path: string): number {
   }
 }
 
+export interface MountChanges {
+  /** An owner on the disk is taken for an id inside this user namespace. */
+  readonly namespaceFd?: number | undefined;
+  /** Clears `nosuid`, `nodev` and `noexec`, which nobody can do inside a user namespace. */
+  readonly clearsFlags?: boolean;
+}
+
 /**
- * Mounts `source` and all below it at `target`. There, an owner on the disk is taken for an id inside
- * the namespace. Errors: `SystemError`, with EINVAL if a file system has no such mounts.
+ * Mounts `source` and all below it at `target`. Errors: `SystemError`, with EINVAL if a file system
+ * cannot map owners.
  */
-export function mountMapped(source: string, target: string, namespaceFd: number): void {
+export function mountMapped(
+  source: string,
+  target: string,
+  { namespaceFd, clearsFlags }: MountChanges,
+): void {
   const purpose = `map the owners of the files in ${source}`;
   const flags = treeFlag.clone | treeFlag.closeOnExec | pathFlag.recursive;
   const tree = call(purpose, 'openTree', syscalls.openTree, currentDirectory, source, flags);
+  const change = (scope: number, ...fields: readonly bigint[]): void => {
+    const attributes = BigUint64Array.from(fields);
+    call(
+      purpose,
+      'mountSetattr',
+      syscalls.mountSetattr,
+      tree,
+      '',
+      scope,
+      attributes,
+      attributes.byteLength,
+    );
+  };
   try {
+    const set = namespaceFd === undefined ? 0n : idmapAttribute;
     // A copy of a shared mount would pass its own unmounting on to the original's children.
-    const change = BigUint64Array.of(idmapAttribute, 0n, privatePropagation, BigInt(namespaceFd));
-    const all = pathFlag.empty | pathFlag.recursive;
-    call(purpose, 'mountSetattr', syscalls.mountSetattr, tree, '', all, change, change.byteLength);
+    change(
+      pathFlag.empty | pathFlag.recursive,
+      set,
+      0n,
+      privatePropagation,
+      BigInt(namespaceFd ?? 0),
+    );
+    if (clearsFlags) change(pathFlag.empty, 0n, lockedAttributes, 0n, 0n);
     call(
       purpose,
       'moveMount',

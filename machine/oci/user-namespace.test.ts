@@ -27,7 +27,7 @@ it('user namespace: a first id → it joins the pinned namespace, with one row o
   assert.deepEqual([uidMappings, gidMappings], [rows, rows]);
 });
 
-it("user namespace: mounts → volumes and /etc files are mapped, the node's paths and secrets not", () => {
+it('user namespace: mounts → the node prepares volumes, secrets and /etc files, but not its own paths', () => {
   const bind = (target: string, more: Partial<MountRequest> = {}): MountRequest => ({
     ...{ type: 'bind', source: `/node${target}`, target, options: ['ro'] },
     ...more,
@@ -42,7 +42,7 @@ it("user namespace: mounts → volumes and /etc files are mapped, the node's pat
   const sources = mounts.map(
     ({ target }) => spec.mounts.find(({ destination }) => destination === target)?.source,
   );
-  assert.deepEqual(sources, ['/node/srv', '/run/c/1', '/node/run/secrets/a', '/run/c/3']);
+  assert.deepEqual(sources, ['/node/srv', '/run/c/1', '/run/c/2', '/run/c/3']);
 });
 
 it('user namespace: a user or group above 65535 → refused with the way out', () => {

@@ -12,13 +12,13 @@ export function namespacePathIn(folder: string): string {
   return join(folder, 'namespace');
 }
 
-/** The mounts that show their owners as the container's. Those of the node's own paths do not. */
+/** The mounts that the node prepares for each start: all but those of its own paths. */
 export function mappedMountsIn(
   folder: string,
   { mounts }: ContainerRequest,
 ): readonly { readonly mount: MountRequest; readonly path: string }[] {
   return mounts.flatMap((mount, index) =>
-    (mount.volume !== undefined || mount.isInternal) && !mount.isShifted
+    mount.volume !== undefined || mount.isInternal
       ? { mount, path: join(folder, String(index)) }
       : [],
   );

@@ -92,12 +92,19 @@ test('the mount that has a path → the deepest and newest, with its propagation
     '4 1 8:4 / /my\\040disk rw - ext4 /dev/sdd rw',
     '',
   ].join('\n');
-  const root = { point: '/', type: 'ext4', isShared: true, isSlave: false };
+  const options = ['rw', 'relatime'];
+  const root = { point: '/', type: 'ext4', options, isShared: true, isSlave: false };
   assert.deepEqual(mountContaining(table, '/'), root);
   assert.deepEqual(mountContaining(table, '/srv2/data'), root);
-  const disk = { point: '/srv', type: 'ext4', isShared: false, isSlave: true };
+  const disk = { point: '/srv', type: 'ext4', options, isShared: false, isSlave: true };
   assert.deepEqual(mountContaining(table, '/srv/data'), disk);
-  const plain = { point: '/my disk', type: 'ext4', isShared: false, isSlave: false };
+  const plain = {
+    point: '/my disk',
+    type: 'ext4',
+    options: ['rw'],
+    isShared: false,
+    isSlave: false,
+  };
   assert.deepEqual(mountContaining(table, '/my disk'), plain);
   assert.equal(mountContaining('', '/srv'), undefined);
 });

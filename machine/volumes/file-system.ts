@@ -67,6 +67,8 @@ export interface ContainingMount {
   readonly point: string;
   /** Of its file system, such as `ext4` or `fuse.sshfs`. */
   readonly type: string;
+  /** Of the mount itself, such as `noexec`. */
+  readonly options: readonly string[];
   readonly isShared: boolean;
   readonly isSlave: boolean;
 }
@@ -91,7 +93,13 @@ export function mountsIn(mountinfo: string): ContainingMount[] {
     const end = fields.indexOf('-', 6);
     const [optional, type = ''] = [fields.slice(6, end), fields[end + 1]];
     const hasField = (name: string): boolean => optional.some((field) => field.startsWith(name));
-    return { point, type, isShared: hasField('shared:'), isSlave: hasField('master:') };
+    return {
+      point,
+      type,
+      options: fields[5]?.split(',') ?? [],
+      isShared: hasField('shared:'),
+      isSlave: hasField('master:'),
+    };
   });
 }
 

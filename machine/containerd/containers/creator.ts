@@ -23,6 +23,7 @@ import { readSecretEnv } from '../../oci/secret-env.ts';
 import { renderSpec, specJson } from '../../oci/spec.ts';
 import { inUserNamespace } from '../../oci/user-namespace.ts';
 import type { ContainerRequest } from '../../runtime/types.ts';
+import { keepLockedFlags } from '../userns/locked-flags.ts';
 import { type ContainersDeps, type ContainersOptions, runtimeName } from './deps.ts';
 import { fillPlainSnapshot } from './init-layer.ts';
 import { imageLabel, nameLabels, renderExtension, type StoredRecord } from './record.ts';
@@ -68,7 +69,8 @@ export class Creator {
       info: this.#deps.info,
       cgroupParent: this.#options.cgroupParent,
     });
-    const spec = inUserNamespace(plain, request, this.#deps.mappedMounts.folderOf(request.id));
+    const folder = this.#deps.mappedMounts.folderOf(request.id);
+    const spec = await keepLockedFlags(inUserNamespace(plain, request, folder), request);
     for (const warning of ignoredLimits(request.resources, this.#deps.info)) {
       this.#deps.logger.warn(warning, { container: request.name });
     }

@@ -11,6 +11,7 @@ import { bindFlag, unmount } from '#lib/linux/namespaces';
 import { call, isErrno } from '#lib/linux/native';
 import {
   type IdRow,
+  type MountChanges,
   mountMapped,
   openOwnerOf,
   openUserNamespace,
@@ -102,9 +103,12 @@ export class MappedMounts {
     const layers = join(folder, 'layers');
     const map = await openMountMap(firstId);
     try {
-      mountAt(request, snapshotter, layers, map);
+      mountAt(request, snapshotter, layers, { namespaceFd: map, clearsFlags: true });
       for (const { mount, path } of mappedMountsIn(folder, request)) {
-        mountAt(request, await currentSourceOf(mount), path, map);
+        // The runtime gives a read-only mount the flags of its request, and no others.
+        const clearsFlags = mount.options.includes('ro');
+        const namespaceFd = mount.isShifted ? undefined : map;
+        mountAt(request, await currentSourceOf(mount), path, { namespaceFd, clearsFlags });
       }
     } finally {
       closeSync(map);
@@ -126,13 +130,18 @@ function pinOwner(netnsPath: string, path: string): void {
 }
 
 /** A missing source is left out: the runtime names it, and `cp` does without it. */
-function mountAt({ name }: ContainerRequest, source: string, target: string, map: number): void {
+function mountAt(
+  { name }: ContainerRequest,
+  source: string,
+  target: string,
+  changes: MountChanges,
+): void {
   const stats = statSync(source, { throwIfNoEntry: false });
   if (stats === undefined) return;
   if (stats.isDirectory()) mkdirSync(target);
   else writeFileSync(target, '');
   try {
-    mountMapped(source, target, map);
+    mountMapped(source, target, changes);
   } catch (error) {
     if (!isErrno(error, 'EINVAL')) throw new ShoalError('failed_precondition', explain(error));
     throw cannotBePrivate(`container ${name}`, `the file system of ${source} cannot map owners`);

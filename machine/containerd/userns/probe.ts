@@ -13,7 +13,7 @@ async function mountOverlay(files: string, point: string, map: number): Promise<
   for (const name of ['lower', 'upper', 'work'])
     await mkdir(join(files, name), { recursive: true });
   await mkdir(point, { recursive: true });
-  mountMapped(files, point, map);
+  mountMapped(files, point, { namespaceFd: map });
   const options = `lowerdir=${point}/lower,upperdir=${point}/upper,workdir=${point}/work`;
   call(
     'mount an overlay of mapped layers',

@@ -99,6 +99,26 @@ async function closedFile(): Promise<void> {
   assert.match((await read('private')).stderr, /Permission denied/);
 }
 
+async function restrictedSources(): Promise<void> {
+  const volume = lab.path('w1', 'data', 'volumes', 'strict', '_data');
+  await docker('volume', 'create', 'strict');
+  const prepare = `echo node >/run/note; echo volume >"$0/note"; mount -o bind,nosuid,nodev "$0" "$0"`;
+  await lab.mustExec('w1', 'sh', '-ec', prepare, volume);
+  writeFileSync(join(lab.directory, 'script'), '#!/bin/sh\ncat /node /data/note; sleep 1000\n');
+  await shoal('config create script', join(lab.directory, 'script'));
+  const mounts = '--mount type=bind,src=/run/note,dst=/node,ro --mount src=strict,dst=/data,ro';
+  const script = '--config src=script,target=/script,mode=0555 busybox /script';
+  await shoal(`${create} --name strict --userns private --read-only ${mounts} ${script}`);
+  const id = await containerOf('strict');
+  await waitFor(
+    'its output',
+    deadlineMs,
+    async () => (await docker('logs', id)) === 'node\nvolume\n',
+  );
+  await shoal('service rm strict');
+  await lab.mustExec('w1', 'umount', volume);
+}
+
 async function sameFiles(): Promise<void> {
   const script = 'mkdir /own; chown 5:6 /own; rm /bin/vi; touch /data/old; echo done; sleep 1000';
   for (const mode of modes) {
@@ -250,6 +270,8 @@ describe('user namespaces', () => {
   before(async () => {
     await lab.up('--managers', '1', '--workers', '1');
     await lab.loadImages(['m1', 'w1']);
+    // As on a real machine. A user namespace cannot take these flags away.
+    await lab.mustExec('w1', 'mount', '-o', 'remount,bind,nosuid,nodev,noexec', '/run');
     mkdirSync(files, { mode: 0o755 });
     writeFileSync(join(files, 'key'), 'hidden', { mode: 0o600 });
     await shoal('secret create key', join(files, 'key'));
@@ -262,6 +284,10 @@ describe('user namespaces', () => {
     sameView,
   );
   test("a file of the node's root → cannot be opened through a read-only bind mount", closedFile);
+  test(
+    'sources on mounts with nosuid, nodev and noexec → mounted, and a config can be run',
+    restrictedSources,
+  );
   test('cp, export, diff and commit → the same results as without one', sameFiles);
   test('service debug and run → join it, and get their own', debugAndRun);
   test('a setting that cannot work → refused with the way out, and nothing is made', refusals);
