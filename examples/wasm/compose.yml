@@ -14,6 +14,8 @@ services:
     image: greet:latest
     build: .
     platform: wasip1/wasm
+    # Debian's only crun with WasmEdge is too old for a user namespace, which the swarm may have as its default.
+    userns_mode: host
     environment:
       GREETING: hello
     secrets: [name]
