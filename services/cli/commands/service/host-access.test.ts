@@ -76,3 +76,14 @@ describe('shoal service: host access', () => {
     assert.match(err, /service web uses devices: its tasks keep running/);
   });
 });
+
+test('shoal service: --userns contradicts the label of the same command → refused', async () => {
+  for (const line of [
+    'create -d --userns host --container-label shoal.userns=private a',
+    'update -d --userns= --container-label-add shoal.userns=private web',
+  ]) {
+    const { err, seen } = await run(`service ${line}`);
+    assert.match(err, /contradicts the label shoal.userns=private/);
+    assert.ok(seen.every(({ request }) => request.startsWith('GET')));
+  }
+});

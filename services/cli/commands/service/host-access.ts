@@ -23,8 +23,17 @@ function applyShmSize(container: ContainerSpecJson, bytes: number): void {
   else before.TmpfsOptions = { ...before.TmpfsOptions, SizeBytes: bytes };
 }
 
+/** Otherwise the flag would silently take away the protection that the label asks for. */
+function refuseOtherUserns(chosen: string | undefined, labels: readonly string[]): void {
+  const prefix = `${settings.userns.name}=`;
+  const label = labels.findLast((one) => one.startsWith(prefix));
+  if (chosen === undefined || label === undefined || label === `${prefix}${chosen}`) return;
+  throw new Error(`--userns "${chosen}" contradicts the label ${label}: remove one`);
+}
+
 export function applyHostAccess(container: ContainerSpecJson, flags: ServiceFlags): void {
   const changes = flaggedLabels(settingsOn('container'), flags, container.Labels);
+  refuseOtherUserns(changes[settings.userns.name], flags.lists['container-label']);
   if (Object.keys(changes).length > 0) container.Labels = changedLabels(container.Labels, changes);
   if (flags.shmSize !== undefined) applyShmSize(container, parseBytes(flags.shmSize));
 }
