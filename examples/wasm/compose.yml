@@ -14,7 +14,7 @@ services:
     image: greet:latest
     build: .
     platform: wasip1/wasm
-    # Debian's only crun with WasmEdge is too old for a user namespace, which the swarm may have as its default.
+    # Debian's crun with WasmEdge is too old for user namespaces, so this overrides the swarm's default.
     userns_mode: host
     environment:
       GREETING: hello

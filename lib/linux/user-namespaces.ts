@@ -23,8 +23,9 @@ const lockedAttributes = 0b1110n;
 const privatePropagation = 0x4_0000n;
 /** NS_GET_USERNS. */
 const getOwner = 0xb701;
-/** Each that is made at the same time needs a shell of its own. */
-const turns = new Limiter(2);
+/** Each concurrent creation needs its own shell, so a burst waits for two of them. */
+const creationsMax = 2;
+const turns = new Limiter(creationsMax);
 
 /**
  * Calls `work` with a process in a new user namespace, which owns the `others` that are made with it,
@@ -59,9 +60,9 @@ export function openOwnerOf(path: string): number {
 }
 
 export interface MountChanges {
-  /** An owner on the disk is taken for an id inside this user namespace. */
+  /** The mount shows each owner on the disk as that id of this user namespace. */
   readonly namespaceFd?: number | undefined;
-  /** Clears `nosuid`, `nodev` and `noexec`, which nobody can do inside a user namespace. */
+  /** Clears `nosuid`, `nodev` and `noexec`, which a process in a user namespace cannot do. */
   readonly clearsFlags?: boolean;
 }
 

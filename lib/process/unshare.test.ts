@@ -29,3 +29,12 @@ test('unshare: the program or the work fails → that error, and the next use wo
   );
   assert.ok((await shellOfUse()) > 1);
 });
+
+test('unshare: the program never answers → an error at the deadline', { skip }, async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  // With these words, unshare(1) runs a shell that only waits for input.
+  const making = withUnshared(['sh', '-s'], () => assert.fail());
+  t.mock.timers.runAll();
+  t.mock.timers.reset();
+  await assert.rejects(making, { code: 'unavailable', message: 'unshare did not answer' });
+});

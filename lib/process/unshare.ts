@@ -1,6 +1,6 @@
 /**
  * Makes namespaces with unshare(1), because a process with threads cannot make all kinds itself. A
- * shell starts it: a fork of the daemon takes over 10 ms, in which that does nothing else.
+ * reused shell starts it, because a fork of the daemon blocks its event loop for over 10 ms.
  */
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
@@ -13,7 +13,7 @@ const useMsMax = 30_000;
 /** A shell stays for the next batch of a rollout. */
 const idleMsMax = 15_000;
 
-/** Answers a line of options with a pid or an error. That process ends at the next line. */
+/** Reads a line of options, and prints a pid or an error. The next line ends that process. */
 const script = sh`while read -r options; do
   unshare $options -- sh -c 'echo $$; read -r end' 2>&1
 done`;
@@ -23,15 +23,16 @@ class Unsharer {
     ...smallJob,
     stdio: ['pipe', 'pipe', 'ignore'],
   });
-  readonly #lines = createInterface({ input: this.#child.stdout })[Symbol.asyncIterator]();
+  readonly #reader = createInterface({ input: this.#child.stdout });
+  readonly #lines = this.#reader[Symbol.asyncIterator]();
   #timer: NodeJS.Timeout | undefined;
 
-  /** Only the timer of a use keeps this process alive. */
+  /** An idle shell does not keep this process alive. During a use, its timer does. */
   constructor() {
     const { process, stdin, stdout, ended } = this.#child;
     for (const handle of [process, stdin as Socket, stdout as Socket]) handle.unref?.();
-    const forget = (): boolean => idle.delete(this);
-    void ended.then(forget, forget);
+    const end = (): void => this.#end();
+    void ended.then(end, end);
   }
 
   async use<T>(options: readonly string[], work: (pid: number) => Promise<T>): Promise<T> {
@@ -62,6 +63,8 @@ class Unsharer {
     clearTimeout(this.#timer);
     idle.delete(this);
     this.#child.abandon();
+    // The reader does not notice that its stream was destroyed.
+    this.#reader.close();
   }
 }
 

@@ -12,7 +12,7 @@ export function namespacePathIn(folder: string): string {
   return join(folder, 'namespace');
 }
 
-/** The mounts that the node prepares for each start: all but those of its own paths. */
+/** The mounts that the node prepares for each start: volumes, secrets and the files in /etc. */
 export function mappedMountsIn(
   folder: string,
   { mounts }: ContainerRequest,

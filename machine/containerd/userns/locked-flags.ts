@@ -1,6 +1,6 @@
 /**
- * Gives the read-only bind mounts of a container the flags of their sources. The runtime sets all flags
- * anew when it makes a mount read-only, and in a user namespace it must not take one away.
+ * Gives the read-only bind mounts of a container the flags of their sources. The runtime replaces all
+ * flags when it makes a mount read-only, and in a user namespace the kernel refuses to clear one.
  */
 import { readFile, realpath } from 'node:fs/promises';
 import { initTarget } from '../../oci/mounts.ts';

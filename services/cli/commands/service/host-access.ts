@@ -23,7 +23,7 @@ function applyShmSize(container: ContainerSpecJson, bytes: number): void {
   else before.TmpfsOptions = { ...before.TmpfsOptions, SizeBytes: bytes };
 }
 
-/** Otherwise the flag would silently take away the protection that the label asks for. */
+/** Throws if the flag and the label differ, because the flag would silently replace the label. */
 function refuseOtherUserns(chosen: string | undefined, labels: readonly string[]): void {
   const prefix = `${settings.userns.name}=`;
   const label = labels.findLast((one) => one.startsWith(prefix));
