@@ -190,6 +190,10 @@ export interface LogSelection {
   readonly acceptsRuns: boolean;
   /** Only for `ReadRouteLogs`: the host of the requests, which may begin with `*.`; empty for all. */
   readonly host: string;
+  /** Only for `ReadRouteLogs`: the statuses of the responses, such as `404` or `5xx`; empty for all. */
+  readonly statuses: readonly string[];
+  /** Only for `ReadRouteLogs`: selects the requests that took longer; 0 for all. */
+  readonly slowerThanMs: number;
 }
 export declare const LogSelection: MessageType<LogSelection>;
 export declare function createLogSelection(init?: Partial<LogSelection>): LogSelection;

@@ -431,7 +431,7 @@ export function readReadLogsRequest(r, end) {
 export const ReadLogsRequest = /* @__PURE__ */ messageType('shoal.v1.ReadLogsRequest', createReadLogsRequest, writeReadLogsRequest, readReadLogsRequest);
 
 export function createLogSelection(init) {
-  return { stdout: false, stderr: false, follow: false, sinceMs: 0, untilMs: 0, acceptsRuns: false, host: '', ...init };
+  return { stdout: false, stderr: false, follow: false, sinceMs: 0, untilMs: 0, acceptsRuns: false, host: '', statuses: emptyList, slowerThanMs: 0, ...init };
 }
 export function writeLogSelection(m, w) {
   if (m.stdout !== false) w.uint32(8).bool(m.stdout);
@@ -441,6 +441,8 @@ export function writeLogSelection(m, w) {
   if (m.untilMs !== 0) writeUint64(w.uint32(40), m.untilMs);
   if (m.acceptsRuns !== false) w.uint32(48).bool(m.acceptsRuns);
   if (m.host !== '') w.uint32(58).string(m.host);
+  if (m.statuses !== emptyList) for (const v of m.statuses) w.uint32(66).string(v);
+  if (m.slowerThanMs !== 0) w.uint32(72).uint32(m.slowerThanMs);
   return w;
 }
 export function readLogSelection(r, end) {
@@ -474,6 +476,14 @@ export function readLogSelection(r, end) {
       }
       case 7: {
         m.host = r.string();
+        break;
+      }
+      case 8: {
+        m.statuses = withElement(m.statuses, r.string());
+        break;
+      }
+      case 9: {
+        m.slowerThanMs = r.uint32();
         break;
       }
       default:
