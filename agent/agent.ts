@@ -378,6 +378,7 @@ export class Agent {
       onRootCa: this.#deps.onRootCa,
       onSignatureRules: (rules) => void this.#deps.machine.imageGate.setRules(rules),
       onDefaultUserns: (isPrivate) => void this.#deps.machine.defaultUserns.set(isPrivate),
+      onLogPolicy: (policy) => this.#deps.machine.runtime.logHistory?.setPolicy(policy),
       onManagers: (managers) => {
         this.#deps.saveManagers(managers).catch((error: unknown) => {
           this.#deps.log.error('the list of managers was not saved', { err: explain(error) });

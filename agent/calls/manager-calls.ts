@@ -11,6 +11,7 @@ import type { NodeEdge } from '../edge/edge.ts';
 import { imageCalls } from '../images/image-calls.ts';
 import { tagCalls } from '../images/tag-calls.ts';
 import { taskImageCalls } from '../images/task-images.ts';
+import { historyCalls } from '../logs/history-calls.ts';
 import { logCalls } from '../logs/log-calls.ts';
 import type { NodeTables } from '../tables/tables.ts';
 import type { OneOffUsers } from '../task/executor/one-off-users.ts';
@@ -60,6 +61,7 @@ export function managerCalls(
     ...tagCalls(deps.runtime, deps.clock),
     ...taskImageCalls({ ...deps, imageGate: deps.machine.imageGate, hasBindSource }),
     ...logCalls({ ...deps, containers: deps.runtime.containers, containerIdOf, isActive }),
+    ...historyCalls(deps.runtime.logHistory),
     ...taskCalls({ ...deps, containerIdOf, nodeId, network }),
     ...portCalls({ ...deps, containerIdOf, nodeId }),
     ...fileCalls({ ...deps, containerIdOf, files: containers.files }),

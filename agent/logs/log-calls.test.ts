@@ -15,6 +15,7 @@ import {
 import { LogNode } from './testing/log-node.ts';
 
 const kindTexts = {
+  [LogLineKind.LOG_PROGRESS]: 'progress',
   [LogLineKind.LOG_CAUGHT_UP]: 'caught up',
   [LogLineKind.LOG_STDOUT]: 'out',
   [LogLineKind.LOG_STDERR]: 'err',

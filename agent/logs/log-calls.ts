@@ -1,4 +1,4 @@
-/** Lets managers read the logs of this node's tasks, merged in the order of time. */
+/** Lets managers read and search the logs of this node's tasks, merged in the order of time. */
 import type { Handlers } from '#lib/rpc/types';
 import { mergeTaskLogs, type TaskLogSource } from '#model/logging/merge-tasks';
 import type { AgentService } from '#proto/gen/shoal';

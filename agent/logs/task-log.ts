@@ -34,7 +34,13 @@ export interface TaskLogDeps extends Omit<LogCallsDeps, 'whenStarted' | 'contain
 
 const kinds = { stdout: LogLineKind.LOG_STDOUT, stderr: LogLineKind.LOG_STDERR } as const;
 
-export interface TaskLogControl extends MergeControl<TaskLogLine>, Pick<LogQuery, 'onGap'> {
+export function kindOf({ stream, data }: LogLine): LogLineKind {
+  return data.length === 0 ? LogLineKind.LOG_PROGRESS : kinds[stream];
+}
+
+export interface TaskLogControl
+  extends MergeControl<TaskLogLine>,
+    Pick<LogQuery, 'onGap' | 'search'> {
   /** Called each time that the reader reaches the end of the log. */
   onIdle?(): void;
 }
@@ -65,7 +71,7 @@ export async function* readTaskLog(
   request: TaskLogRequest & { readonly index: number },
   selection: LogSelection,
   { clock, containers, containerIdOf, isActive }: TaskLogDeps,
-  { signal, push, setLive, onIdle, onGap }: TaskLogControl,
+  { signal, push, setLive, onIdle, onGap, search }: TaskLogControl,
 ): AsyncGenerator<readonly TaskLogLine[]> {
   const id = containerIdOf(request.taskId);
   const task = request.index;
@@ -90,15 +96,17 @@ export async function* readTaskLog(
     // While a container starts, the runtime may say that it has exited. The task knows better.
     const isLast = state === undefined || !isActive(request.taskId);
     if (state !== undefined) attributes = await containers.logAttributes(id);
-    const query = { ...queryOf(selection, after), tail, onCaughtUp, onGap };
+    const query = { ...queryOf(selection, after), tail, onCaughtUp, onGap, search };
+    // The context of a match may be earlier than the last line that was passed.
+    const known = after;
     // A removed container may still have a log.
     for await (const lines of unlessMissing(containers.logs(id, query, signal))) {
-      const known = after;
       const fresh: TaskLogLine[] = [];
-      for (const { timestamp: time, stream, data, moreLines = 0 } of lines) {
-        const run = runAfter({ time, kind: kinds[stream], data, moreLines }, known);
+      for (const line of lines) {
+        const { timestamp: time, data, moreLines = 0 } = line;
+        const run = runAfter({ time, kind: kindOf(line), data, moreLines }, known);
         if (run === undefined) continue;
-        after = lastTimeOf(run);
+        if (data.length > 0) after = lastTimeOf(run);
         fresh.push(message(run));
       }
       yield fresh;

@@ -396,6 +396,7 @@ export class Session {
     this.#allowed = message.policy?.allowed;
     if (message.signatures) listener.onSignatureRules?.(message.signatures.rules);
     listener.onDefaultUserns?.(message.isUsernsPrivate);
+    if (message.logPolicy) listener.onLogPolicy?.(message.logPolicy);
     if (message.node !== undefined) listener.onNode(message.node);
     if (message.rootCa.length > 0) listener.onRootCa(message.rootCa);
   }

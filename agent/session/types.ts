@@ -2,9 +2,10 @@
  * The interfaces between a session and the rest of the agent. A session is one live registration of
  * this node with the leader's dispatcher.
  */
+
 import type { Client } from '#lib/rpc/types';
 import type { RelayService } from '#proto/gen/shoal';
-import type { AssignmentsMessage, DispatcherService, Node } from '#proto/gen/swarm';
+import type { AssignmentsMessage, DispatcherService, LogPolicy, Node } from '#proto/gen/swarm';
 import type { ManagerAddress } from './remotes.ts';
 
 export interface DispatcherClient extends Omit<Client<typeof DispatcherService>, 'heartbeats'> {
@@ -38,6 +39,7 @@ export interface SessionListener {
   onRootCa(certificate: Uint8Array): void;
   /** The cluster's label `shoal.require-signature`; it comes before any assignment. */
   onSignatureRules?(rules: string): void;
+  onLogPolicy?(policy: LogPolicy): void;
   onDefaultUserns?(isPrivate: boolean): void;
   /** The cluster's managers changed; the list should be saved. */
   onManagers(managers: readonly ManagerAddress[]): void;

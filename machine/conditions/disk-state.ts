@@ -38,7 +38,7 @@ export function isFilling(state: DiskState | undefined): state is Filling {
 }
 
 /** Blocks that are reserved for root do not count, as in df(1). */
-function fillingBelowBytes({ sizeBytes, freeBytes, availableBytes }: DiskSpace): number {
+export function fillingBelowBytes({ sizeBytes, freeBytes, availableBytes }: DiskSpace): number {
   const usableBytes = sizeBytes === 0 ? 0 : sizeBytes - freeBytes + availableBytes;
   return Math.min(fillingBelowBytesMax, usableBytes * fillingBelowShare);
 }

@@ -9,6 +9,7 @@ import { mkdir } from 'node:fs/promises';
 import { arch, hostname } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import type { Clock } from '#lib/clock';
+import { systemDisks } from '#lib/disk/space';
 import { explain, ShoalError, unlessCode } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { type Environment, smallJob } from '#lib/process/start';
@@ -41,6 +42,7 @@ import type { Images } from '../images/types.ts';
 import { ImageViews } from '../images/view.ts';
 import { type ForwardersDeps, LogForwarders } from '../logs/drivers/forwarders.ts';
 import { sharedLookup } from '../logs/drivers/links/shared-lookup.ts';
+import { NodeLogHistory } from '../logs/history/history.ts';
 import { type LogLimits, logLimits } from '../logs/limits.ts';
 import { LogCollector, watchFolder } from '../logs/log-collector.ts';
 import { RemovedLogs } from '../logs/removed-logs.ts';
@@ -147,6 +149,7 @@ export class ContainerdRuntime implements Runtime {
   readonly #shimGroups: ShimGroups;
   readonly #views: ImageViews;
   readonly #mappedMounts: MappedMounts;
+  readonly logHistory: NodeLogHistory;
   readonly #runc: ProgramFinder<string>;
   readonly #deps: OpenedDeps;
   readonly #listeners = new Set<(event: RuntimeEvent) => void>();
@@ -206,6 +209,14 @@ export class ContainerdRuntime implements Runtime {
     );
     const originOf = (id: string) => findLogOrigin(id, deps.connection, hostname());
     this.#logs = logs;
+    const removedLogs: RemovedLogs = new RemovedLogs(
+      { ...deps, logs, shelve: (id, owner) => this.logHistory.shelve(id, owner) },
+      signal,
+    );
+    this.logHistory = new NodeLogHistory({
+      ...{ clock, logger: deps.logger, disks: systemDisks, logs, removedLogs },
+      owners: () => this.#containers.logOwners(),
+    });
     this.#forwarders = createForwarders({ ...deps, logs, originOf }, signal);
 
     const containersDeps = {
@@ -216,7 +227,7 @@ export class ContainerdRuntime implements Runtime {
       mappedMounts: this.#mappedMounts,
       imageMounts: new ImageMounts({ snapshotter }, imageDeps),
       logs,
-      removedLogs: new RemovedLogs({ ...deps, logs }, signal),
+      removedLogs,
       forwarders: this.#forwarders,
       originOf,
       emit: (event: RuntimeEvent) => this.emit(event),
@@ -278,6 +289,7 @@ export class ContainerdRuntime implements Runtime {
     const containers = this.#containers;
     if (!isWaiting) await this.imageStore.abandonedLeases.find();
     await this.#mappedMounts.releaseAll();
+    await this.logHistory.load();
     // Start this before `reconcile`, which waits for the remaining log of ended containers.
     const copyingLogs = this.#logs.run(signal);
     if (!isWaiting) {
@@ -298,7 +310,8 @@ export class ContainerdRuntime implements Runtime {
     });
     void this.ociRuntimes.look();
     const installing = this.#shimGroups.prepare();
-    this.#loops = [installing, copyingLogs, feed.run(signal), this.daemon?.supervise(signal)];
+    const logLoops = [copyingLogs, this.logHistory.run(signal)];
+    this.#loops = [installing, ...logLoops, feed.run(signal), this.daemon?.supervise(signal)];
   }
 
   async #removeStrays(): Promise<void> {

@@ -36,6 +36,10 @@ export interface AccessLogsDeps {
   readonly diskWatch: Pick<NodeDisk, 'problem'>;
 }
 
+interface NumberedFile extends LogFile {
+  readonly number: number;
+}
+
 interface Waiting {
   readonly timeMs: number;
   readonly timeNs: number;
@@ -162,7 +166,7 @@ export class AccessLogs {
   /** Leaves room for all that is written until the next time. */
   async #trim(): Promise<void> {
     const { bytesMax, trimBytes, waitingBytesMax, keepMs } = this.#limits;
-    const logs = new Map<string, readonly LogFile[]>();
+    const logs = new Map<string, readonly NumberedFile[]>();
     const names = (await unlessMissing(readdir(this.#folder))) ?? [];
     for (const id of names) logs.set(id, await filesIn(join(this.#folder, id)));
     const limits = { bytesMax: bytesMax - trimBytes - waitingBytesMax, keepMs };
@@ -189,8 +193,8 @@ export class AccessLogs {
 }
 
 /** Returns no files for anything but a directory. */
-async function filesIn(folder: string): Promise<readonly LogFile[]> {
-  const files: LogFile[] = [];
+async function filesIn(folder: string): Promise<readonly NumberedFile[]> {
+  const files: NumberedFile[] = [];
   const isDirectory = (await stat(folder)).isDirectory();
   for (const number of isDirectory ? await listSegments(folder) : []) {
     const { size = 0, mtimeMs = 0 } =

@@ -22,7 +22,6 @@ export const accessLogLimits: AccessLogLimits = {
 };
 
 export interface LogFile {
-  readonly number: number;
   readonly bytes: number;
   readonly modifiedMs: number;
 }

@@ -4,7 +4,7 @@
  *
  *   <folder>/raw/stdout, raw/stderr   written by the shim, removed after the container has ended:
  *                                     files or, while clients are attached, named pipes
- *   <folder>/1.log, 2.log, …          the rotated log
+ *   <folder>/1.log, 2.log, …          the rotated log, see `segment-files.ts`
  */
 
 import { mkdir, open, rm, stat, truncate } from 'node:fs/promises';
@@ -91,7 +91,7 @@ export async function continueRawFiles(folder: string, limits: LogLimits): Promi
 
 export class ContainerLog extends LogChanges {
   readonly folder: string;
-  readonly #writer: SegmentWriter;
+  readonly writer: SegmentWriter;
   /** Empty if the output comes through pipes. */
   readonly #copiers: readonly RawCopier[];
   readonly #piped: PipedLog;
@@ -107,7 +107,7 @@ export class ContainerLog extends LogChanges {
   ) {
     super();
     this.folder = folder;
-    this.#writer = writer;
+    this.writer = writer;
     this.#copiers = copiers;
     this.#piped = new PipedLog(writer, times, {
       clock,
@@ -156,6 +156,12 @@ export class ContainerLog extends LogChanges {
     return more;
   }
 
+  /** Removes all lines that have been copied. See `SegmentWriter.erase`. */
+  async erase(beforeRemoval: () => Promise<void>): Promise<void> {
+    for (const copier of this.#copiers) await copier.erase();
+    await this.writer.erase(beforeRemoval);
+  }
+
   /** Closes the log and removes the raw files. Call this when everything has been copied. */
   async complete(): Promise<void> {
     await this.close();
@@ -168,7 +174,7 @@ export class ContainerLog extends LogChanges {
     this.setComplete();
     await this.#piped.finish();
     for (const copier of this.#copiers) await copier.close();
-    await this.#writer.close();
+    await this.writer.close();
     this.changed();
   }
 }

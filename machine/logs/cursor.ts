@@ -1,10 +1,18 @@
-/** Reads the frames of a container's rotated log in order, from any position. */
-import type { FileHandle } from 'node:fs/promises';
-import { type FrameHead, forEachFrame, framesEnd } from './frame.ts';
-import { listSegments, openSegment } from './segment-files.ts';
+/** Reads a container's rotated log in order, from any position. */
+import { forEachFrame, type StoredBlock } from './block.ts';
+import { type FrameHead, frameHeadBytes } from './frame.ts';
+import { packedBlocks } from './packed.ts';
+import {
+  describeSegment,
+  listSegments,
+  nextSegment,
+  openSegment,
+  plainBlocks,
+  type Segment,
+} from './segment-files.ts';
 
-/** Bytes per read. Must be more than the longest frame. */
-const blockBytes = 64 * 1024;
+/** Bytes per read of an uncompressed file. Must be more than the longest frame. */
+const bufferBytes = 64 * 1024;
 
 export interface Frame {
   readonly head: FrameHead;
@@ -17,18 +25,34 @@ export interface Frame {
 export interface LogPosition {
   /** The number of the file. */
   readonly segment: number;
+  /** As in the uncompressed file. */
   readonly offset: number;
 }
 
 const start: LogPosition = { segment: 0, offset: 0 };
 
+/** Returns the numbers of the files that may have lines at or after this time. */
+export async function segmentsSince(folder: string, sinceMs = 0): Promise<readonly number[]> {
+  const numbers = await listSegments(folder);
+  // A binary search, in which the last file always stays.
+  let [low, high] = [0, sinceMs === 0 ? 0 : numbers.length - 1];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    const facts = await describeSegment(folder, numbers[middle] ?? 0);
+    if (facts === undefined || (facts.form === 'packed' && facts.modifiedMs < sinceMs)) {
+      low = middle + 1;
+    } else high = middle;
+  }
+  return numbers.slice(low);
+}
+
 /** Keeps its position between calls. */
 export class Cursor {
   readonly #folder: string;
-  readonly #block = Buffer.allocUnsafeSlow(blockBytes);
+  readonly #buffer = Buffer.allocUnsafeSlow(bufferBytes);
   #segment: number;
   #offset: number;
-  #handle: FileHandle | undefined;
+  #file: Segment | undefined;
 
   constructor(folder: string, { segment, offset }: LogPosition = start) {
     this.#folder = folder;
@@ -43,54 +67,49 @@ export class Cursor {
 
   /** Yields all frames from the current position to the end of the log. */
   async *read(): AsyncGenerator<Frame> {
-    for await (const block of this.readBlocks()) {
-      // A copy, because lines may wait for a slow reader.
-      const bytes = Buffer.from(block);
-      const offset = this.#offset - bytes.length;
+    const from = { segment: this.#segment, offset: this.#offset };
+    for await (const { frameBytes, load } of this.readBlocks()) {
       const frames: Frame[] = [];
-      forEachFrame(bytes, (head, first) => {
-        const end = first + head.length;
-        frames.push({ head, data: bytes.subarray(first, end), end: offset + end });
+      let end = this.#offset - frameBytes;
+      forEachFrame(load(), (head, data) => {
+        end += frameHeadBytes + head.length;
+        if (this.#segment > from.segment || end > from.offset) frames.push({ head, data, end });
       });
       yield* frames;
     }
   }
 
-  /**
-   * Like `read`, but yields the bytes of one or more complete frames at a time. The caller may
-   * change them; the next read overwrites them.
-   */
-  async *readBlocks(): AsyncGenerator<Buffer> {
-    if (this.#handle === undefined && this.#segment > 0) {
-      this.#handle = await openSegment(this.#folder, this.#segment);
+  /** Like `read`. In a compressed file, the first block may begin before the position. */
+  async *readBlocks(): AsyncGenerator<StoredBlock> {
+    if (this.#file === undefined && this.#segment > 0) {
+      this.#file = await openSegment(this.#folder, this.#segment);
     }
     for (;;) {
-      if (this.#handle !== undefined) yield* this.#readRest(this.#handle);
-      const numbers = await listSegments(this.#folder);
-      const next = numbers.find((number) => number > this.#segment);
+      if (this.#file !== undefined) yield* this.#readRest(this.#file);
+      const next = await nextSegment(this.#folder, this.#segment);
       if (next === undefined) return;
       // The next file exists, so this one is complete: read what was appended since.
-      if (this.#handle !== undefined) yield* this.#readRest(this.#handle);
+      if (this.#file?.isPacked === false) yield* this.#readRest(this.#file);
       await this.close();
-      this.#handle = await openSegment(this.#folder, next);
+      this.#file = await openSegment(this.#folder, next);
       this.#segment = next;
       this.#offset = 0;
     }
   }
 
   async close(): Promise<void> {
-    await this.#handle?.close();
-    this.#handle = undefined;
+    await this.#file?.handle.close();
+    this.#file = undefined;
   }
 
-  async *#readRest(handle: FileHandle): AsyncGenerator<Buffer> {
-    for (;;) {
-      const { bytesRead } = await handle.read(this.#block, 0, blockBytes, this.#offset);
-      const end = framesEnd(this.#block.subarray(0, bytesRead));
-      if (end === 0) return;
-      this.#offset += end;
-      yield this.#block.subarray(0, end);
-      if (bytesRead < blockBytes) return;
+  async *#readRest({ handle, isPacked }: Segment): AsyncGenerator<StoredBlock> {
+    let end = isPacked ? 0 : this.#offset;
+    const blocks = isPacked ? packedBlocks(handle) : plainBlocks(handle, end, this.#buffer);
+    for await (const block of blocks) {
+      end += block.frameBytes;
+      if (end <= this.#offset) continue;
+      this.#offset = end;
+      yield block;
     }
   }
 }

@@ -59,18 +59,6 @@ export function framesEnd(source: Buffer): number {
   return end;
 }
 
-/** Calls `visit` with the head of each frame and the offset of its line. */
-export function forEachFrame(
-  frames: Buffer,
-  visit: (head: FrameHead, start: number) => void,
-): void {
-  let at = 0;
-  for (let head = readFrameHead(frames, at); head !== undefined; head = readFrameHead(frames, at)) {
-    visit(head, at + frameHeadBytes);
-    at += frameHeadBytes + head.length;
-  }
-}
-
 /** The last rendered time. Lines that were copied together share their millisecond. */
 let last = { timeMs: 0, text: '1970-01-01T00:00:00.000' };
 

@@ -1,7 +1,7 @@
 /** The limits of container logs, together because they depend on each other. */
 import { assert } from '#lib/assert';
 import type { PacerOptions } from '#lib/pacer';
-import { isRemoteLogDriver, type LogSettings } from '#model/logging/log-driver';
+import { hasOwnSize, isRemoteLogDriver, type LogSettings } from '#model/logging/log-driver';
 import { lineBytesMax } from './line-splitter.ts';
 
 export interface LogLimits {
@@ -9,7 +9,7 @@ export interface LogLimits {
   readonly segmentBytesMax: number;
   /** Older files are removed. A container's log takes at most segmentsMax × segmentBytesMax. */
   readonly segmentsMax: number;
-  /** Whether to compress all files but the current one. */
+  /** Whether to compress complete files. */
   readonly isCompressed?: true;
   /** Copied from one stream at a time, before the logs of other containers. */
   readonly batchBytesMax: number;
@@ -44,6 +44,16 @@ const segmentBytesMin = 4 * (lineBytesMax + 1);
 
 /** Docker's limits for the logs of drivers that send lines elsewhere. */
 const cacheLimits = { segmentBytesMax: 20 * 1024 * 1024, segmentsMax: 5 };
+
+/** The end of a task's log that is not compressed yet. */
+const taskSegmentBytesMax = 4 * 1024 * 1024;
+
+/** Unless its log options set a size, only the node's history removes the files of a task. */
+export function taskLimitsOf(limits: LogLimits, requested: LogSettings | undefined): LogLimits {
+  if (hasOwnSize(requested)) return limitsOf(limits, requested);
+  const segmentBytesMax = Math.min(limits.segmentBytesMax, taskSegmentBytesMax);
+  return { ...limits, segmentBytesMax, segmentsMax: Number.POSITIVE_INFINITY, isCompressed: true };
+}
 
 /** Returns the limits for a container with its own log settings. */
 export function limitsOf(limits: LogLimits, requested: LogSettings | undefined): LogLimits {

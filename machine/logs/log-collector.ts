@@ -12,10 +12,12 @@ import type { Logger } from '#lib/log';
 import { Pacer } from '#lib/pacer';
 import { Wakeup } from '#lib/signal';
 import { type LogSettings, noLogDriver } from '#model/logging/log-driver';
+import type { LogOwner } from '#model/logging/log-owner';
 import { Attachments } from '../pipes/attachments.ts';
 import type { PipeEnds } from '../pipes/fifo.ts';
 import { OutputPump } from '../pipes/output-pump.ts';
 import type { LogLine, LogQuery } from '../runtime/types.ts';
+import { Compressor, compressedBytesMin } from './compressor.ts';
 import {
   ContainerLog,
   continueRawFiles,
@@ -26,17 +28,24 @@ import {
   rawFolder,
   rawPaths,
 } from './container-log.ts';
-import { copyPace, type LogLimits, limitsOf } from './limits.ts';
+import { copyPace, type LogLimits, limitsOf, taskLimitsOf } from './limits.ts';
 import type { LogChanges } from './log-changes.ts';
 import { readLog } from './log-reader.ts';
 import type { LogMark } from './piped-log.ts';
 import { createBlock } from './raw-copier.ts';
+import { listSegments, removeSegment } from './segment-files.ts';
 
 const rewatchMs = 1_000;
 /** The shim closes its pipes within 2 s after the end of the container. */
 const drainMsMax = 5_000;
 /** A reader does not wait longer for the newest output, for example behind many busy logs. */
 const catchUpMsMax = 500;
+
+/** Logs that wait to be copied share the room for that, but each may have this much of it. */
+const backlogBytesMin = 30 * 1024 * 1024;
+
+/** The directory beside those of the containers that has the logs of removed tasks. */
+export const historyName = 'history';
 
 /** Calls `onChange` after each change of a file in the directory, until closed. */
 export type WatchFolder = (folder: string, onChange: () => void) => { close(): void };
@@ -79,6 +88,8 @@ interface OpenLog {
   isFailing?: boolean;
   /** Only if the output comes through pipes. */
   readonly pump: OutputPump | undefined;
+  /** Compresses the files up to this number, if the log is to be compressed. */
+  compress(last: number): void;
 }
 
 export class LogCollector {
@@ -86,6 +97,11 @@ export class LogCollector {
   readonly attachments = new Attachments();
   /** Called after each failed copy. */
   onFailure: () => void = () => undefined;
+  /** Called when a task has written faster than its output could be copied. */
+  onSkipped: (owner: LogOwner) => void = () => undefined;
+  /** The room on the disk for output that waits to be copied. */
+  backlogBytesMax = Number.POSITIVE_INFINITY;
+  readonly compressor: Compressor;
   readonly #options: LogCollectorOptions;
   readonly #deps: LogCollectorDeps;
   readonly #logs = new Map<string, OpenLog>();
@@ -98,6 +114,7 @@ export class LogCollector {
   constructor(options: LogCollectorOptions, deps: LogCollectorDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.compressor = new Compressor(deps.logger);
     this.#block = createBlock(options.limits);
     this.#pacer = new Pacer(copyPace, deps.clock);
   }
@@ -113,6 +130,7 @@ export class LogCollector {
       await this.#pacer.run(() => this.#copyDue(signal));
     }
     for (const id of [...this.#logs.keys()]) await this.#release(id);
+    await this.compressor.stop();
   }
 
   /** Copies a batch of each log that is due. */
@@ -139,23 +157,30 @@ export class LogCollector {
   }
 
   /** Creates the files again for another run of a container whose log is complete. */
-  reopen(id: string): Promise<void> {
-    return continueRawFiles(this.folder(id), this.#options.limits);
+  async reopen(id: string): Promise<void> {
+    await this.compressor.stop(this.folder(id));
+    await continueRawFiles(this.folder(id), this.#options.limits);
   }
 
   /**
    * Starts copying the container's output, including output from before this call. Does nothing if
    * that has begun. Files are not copied if the container's log driver is `none`.
    */
-  async follow(id: string, requested?: LogSettings): Promise<void> {
+  async follow(id: string, requested?: LogSettings, owner?: LogOwner): Promise<void> {
     if (this.#logs.has(id)) return;
     const folder = this.folder(id);
     const isKept = requested?.driver !== noLogDriver;
     const pipes = await openRawPipes(folder);
     if (pipes === undefined && !isKept) return;
     if (pipes === undefined && !existsSync(rawPaths(folder).stderr)) await createRawFiles(folder);
-    const deps = { ...this.#deps, block: this.#block };
-    const limits = limitsOf(this.#options.limits, requested);
+    const deps = {
+      ...{ ...this.#deps, block: this.#block },
+      backlogRoom: () => this.#backlogRoom(),
+      onSkipped: () => owner && this.onSkipped(owner),
+    };
+    const limits = (owner ? taskLimitsOf : limitsOf)(this.#options.limits, requested);
+    // The last file of an earlier run must not be compressed while it gets new lines.
+    await this.compressor.stop(folder);
     const log = await ContainerLog.open(folder, limits, deps, pipes !== undefined);
     if (this.#logs.has(id)) {
       pipes?.close();
@@ -165,8 +190,20 @@ export class LogCollector {
     const pump = pipes && this.#pump(id, pipes, isKept ? log : undefined);
     const copying = Promise.resolve(false);
     const state = { watcher: undefined, isEnding: false, onComplete: [], onCopied: [], copying };
-    this.#logs.set(id, { log, pump, ...state });
+    const compress = (last: number): void => {
+      const writer = owner ?? { taskId: '', slot: 0 };
+      if (limits.isCompressed && last > 0) void this.compressor.add(folder, last, writer);
+    };
+    log.writer.onRotated = () => compress(log.writer.number - 1);
+    // A restart may have interrupted the compression.
+    compress(log.writer.number - 1);
+    this.#logs.set(id, { log, pump, compress, ...state });
     if (pump === undefined) this.#schedule(id);
+  }
+
+  #backlogRoom(): number {
+    const room = this.backlogBytesMax;
+    return Math.max(Math.min(room, backlogBytesMin), room / (1 + this.#due.size));
   }
 
   #pump(id: string, pipes: PipeEnds, log: ContainerLog | undefined): OutputPump {
@@ -221,12 +258,25 @@ export class LogCollector {
   /** Deletes the log, if there is one. */
   async remove(id: string): Promise<void> {
     await this.retire(id);
+    await this.compressor.stop(this.folder(id));
     await rm(this.folder(id), { recursive: true, force: true });
+  }
+
+  /** Deletes the lines that the container has written so far. */
+  async erase(id: string): Promise<void> {
+    const folder = this.folder(id);
+    const stop = (): Promise<void> => this.compressor.stop(folder);
+    await this.#catchUp(id);
+    const log = this.#logs.get(id)?.log;
+    if (log?.isComplete === false) return log.erase(stop);
+    await stop();
+    for (const number of await listSegments(folder)) await removeSegment(folder, number);
   }
 
   /** Returns the ids of all containers with a log, including deleted containers. */
   async list(): Promise<readonly string[]> {
-    return (await unlessMissing(readdir(this.#options.root))) ?? [];
+    const names = (await unlessMissing(readdir(this.#options.root))) ?? [];
+    return names.filter((name) => name !== historyName);
   }
 
   /** Tells readers of the current run about new lines; undefined if the container does not run. */
@@ -242,14 +292,17 @@ export class LogCollector {
 
   /** Copies are paced, but a reader expects what the container wrote before the request. */
   async *#afterNextBatch<T>(id: string, lines: AsyncIterable<T>): AsyncGenerator<T> {
-    const entry = this.#logs.get(id);
-    if (entry !== undefined) {
-      const copied = new Promise<void>((resolve) => entry.onCopied.push(resolve));
-      this.#pacer.hurry();
-      this.#schedule(id);
-      await within(this.#deps.clock, catchUpMsMax, copied);
-    }
+    await this.#catchUp(id);
     yield* lines;
+  }
+
+  async #catchUp(id: string): Promise<void> {
+    const entry = this.#logs.get(id);
+    if (entry === undefined) return;
+    const copied = new Promise<void>((resolve) => entry.onCopied.push(resolve));
+    this.#pacer.hurry();
+    this.#schedule(id);
+    await within(this.#deps.clock, catchUpMsMax, copied);
   }
 
   /** Returns the directory of a container's log. */
@@ -320,7 +373,11 @@ export class LogCollector {
       const { isEnding } = entry;
       const hasMore = await entry.log.copyBatch(isEnding);
       // `finish` may have been called during this batch: then another one must complete the log.
-      if (isEnding && !hasMore) await entry.log.complete();
+      if (isEnding && !hasMore) {
+        await entry.log.complete();
+        const { number, size } = entry.log.writer;
+        if (size >= compressedBytesMin) entry.compress(number);
+      }
       entry.isFailing = false;
       return hasMore || isEnding !== entry.isEnding;
     } catch (error) {

@@ -1,149 +1,90 @@
 /**
- * Reads a container's rotated log, filtered by stream, time and count, and follows it if asked to.
- * A reader that is slower than the rotation continues with the oldest remaining file.
+ * Reads a container's rotated log, filtered by stream, time, text and count, and follows it if asked
+ * to. A reader that is slower than the rotation continues with the oldest remaining file.
  */
 
+import { sumOf } from '#lib/collections';
+import type { LineSearch } from '#model/logging/line-search';
 import type { LogLine, LogQuery } from '../runtime/types.ts';
-import { Cursor } from './cursor.ts';
-import { type FrameHead, type FrameStream, forEachFrame, renderFrameTime } from './frame.ts';
-import { lineFeed } from './line-splitter.ts';
+import { cutterOf, linesOf, type Run, type StoredBlock, withoutFirst } from './block.ts';
+import { Cursor, segmentsSince } from './cursor.ts';
+import { renderFrameTime } from './frame.ts';
 import type { LogChanges } from './log-changes.ts';
-import { listSegments } from './segment-files.ts';
+import { describeSegment, segmentBlocks } from './segment-files.ts';
+import { logLinesOf, overlaps, progressAt, selectRuns } from './select-lines.ts';
 
-function isLine({ kind }: FrameHead): boolean {
-  return kind === 'stdout' || kind === 'stderr';
+async function runsIn(
+  stored: StoredBlock,
+  query: LogQuery,
+  search: LineSearch<Run> | undefined,
+): Promise<readonly Run[]> {
+  if (!overlaps(stored, query)) return [];
+  const select = (): Promise<readonly Run[]> => selectRuns(stored.load(), stored, query, search);
+  return query.search?.step(select) ?? select();
 }
 
-function matches(head: FrameHead, frames: Buffer, start: number, query: LogQuery): boolean {
-  if (head.kind !== 'stdout' && head.kind !== 'stderr') return false;
-  if (!query[head.kind]) return false;
-  if (query.sinceMs !== undefined && head.timeMs < query.sinceMs) return false;
-  if (query.untilMs !== undefined && head.timeMs > query.untilMs) return false;
-  return query.filter?.(frames, start) ?? true;
-}
-
-async function countMatches(folder: string, segment: number, query: LogQuery): Promise<number> {
-  const cursor = new Cursor(folder, { segment, offset: 0 });
-  let count = 0;
-  try {
-    for await (const frames of cursor.readBlocks()) {
-      if (cursor.segment !== segment) break;
-      forEachFrame(frames, (head, start) => {
-        if (matches(head, frames, start, query)) count++;
-      });
-    }
-    return count;
-  } finally {
-    await cursor.close();
-  }
+/** Returns the time of the block's first or last line. */
+function timeOfEdge(stored: StoredBlock, edge: 'first' | 'last'): string {
+  const block = stored.load();
+  const { length } = block.text;
+  const start = edge === 'first' || length < 2 ? 0 : block.text.lastIndexOf(10, length - 2) + 1;
+  const run = cutterOf(block)(start, edge === 'first' ? 1 : length).at(-1);
+  return run === undefined ? '' : renderFrameTime(run);
 }
 
 /**
- * Finds the file in which the last `tail` matching lines begin, and counts the matches from there
- * on. It goes one match further, so that a reader passes the last line even if `tail` is 0.
+ * Finds the file in which the last `tail` selected lines begin, and counts these lines from there
+ * on. That file has some line, so that a reader passes the last line even if `tail` is 0.
  */
 async function findTail(
   folder: string,
+  segments: readonly number[],
   query: LogQuery,
-  tail: number,
+  signal: AbortSignal,
 ): Promise<{ readonly segment: number; readonly count: number }> {
-  const segments = await listSegments(folder);
-  let found = { segment: segments.at(-1) ?? 0, count: 0 };
+  const found = { segment: segments.at(-1) ?? 0, count: 0 };
+  let hasLine = false;
   for (const segment of segments.toReversed()) {
-    const count = await countMatches(folder, segment, query);
-    if (count > 0) found = { segment, count: found.count + count };
-    if (found.count > tail) break;
+    const before = { count: found.count, hasLine };
+    const search = query.search?.inLog<Run>();
+    for await (const block of segmentBlocks(folder, segment)) {
+      if (signal.aborted) return found;
+      hasLine ||= block.lastMs > 0;
+      found.count += sumOf(await runsIn(block, query, search), 'count');
+    }
+    if (found.count > before.count || !before.hasLine) found.segment = segment;
+    if (hasLine && found.count >= (query.tail ?? 0)) break;
   }
   return found;
 }
 
-/** Selected lines that lie next to each other in a block. */
-interface Span {
-  readonly first: FrameHead;
-  readonly start: number;
-  end: number;
-  count: number;
-}
+/** Leaves out the lines before and after a tail. */
+class Tail {
+  #skip: number;
+  #left: number;
 
-/** Whether the span is still a `LineRun` with this line. */
-function continues({ first, end, count }: Span, next: FrameHead, block: Buffer): boolean {
-  const isNextTime = next.timeMs === first.timeMs && next.timeNs === first.timeNs + count;
-  return isNextTime && next.kind === first.kind && block[end - 1] === lineFeed;
-}
-
-/** Which lines to yield next. */
-class Selection {
-  readonly #query: LogQuery;
-  #skip = 0;
-  #left = Number.POSITIVE_INFINITY;
-  #segment = 0;
-  #isAfterGap = false;
-  /** The last line that was passed, selected or not. */
-  last: FrameHead | undefined;
-  /** Whether the query wants no later lines. */
-  isOver = false;
-
-  constructor(query: LogQuery) {
-    this.#query = query;
-  }
-
-  /** `count` lines match the query, from the file with the number `segment` on. */
-  applyTail(segment: number, count: number, tail: number): void {
-    this.#segment = segment;
+  /** `count` lines are selected from the first file on. */
+  constructor(count: number, { tail = count, follow, search }: LogQuery) {
     this.#skip = Math.max(0, count - tail);
-    // Without `follow`, lines that are written from now on do not count.
-    if (!this.#query.follow) this.#left = count - this.#skip;
+    // Without `follow`, lines that are written from now on do not count. The count of a search is
+    // not exact, because it lacks the context that crosses the end of a file.
+    this.#left = follow || search !== undefined ? Number.POSITIVE_INFINITY : count - this.#skip;
   }
 
-  /** The next frames come from the file with this number. */
-  enter(segment: number): void {
-    this.#isAfterGap ||= segment > this.#segment + 1;
-    this.#segment = segment;
+  get isOver(): boolean {
+    return this.#skip === 0 && this.#left === 0;
   }
 
-  /** Moves the selected lines to the start of `frames`, and returns copies of them. */
-  select(frames: Buffer): readonly LogLine[] {
-    const { acceptsRuns = false } = this.#query;
-    const spans: Span[] = [];
-    let span: Span | undefined;
-    let end = 0;
-    forEachFrame(frames, (head, start) => {
-      if (!this.#takes(head, matches(head, frames, start, this.#query))) return;
-      if (span === undefined || !acceptsRuns || !continues(span, head, frames)) {
-        span = { first: head, start: end, end, count: 0 };
-        spans.push(span);
-      }
-      frames.copyWithin(end, start, start + head.length);
-      end += head.length;
-      span.end = end;
-      span.count++;
+  take(runs: readonly Run[]): readonly Run[] {
+    return runs.flatMap((whole) => {
+      const skipped = Math.min(this.#skip, whole.count);
+      this.#skip -= skipped;
+      const count = Math.min(this.#left, whole.count - skipped);
+      this.#left -= count;
+      if (count === 0) return [];
+      const run = withoutFirst(whole, skipped);
+      return count === run.count ? run : linesOf(run).slice(0, count);
     });
-    const selected = Buffer.from(frames.subarray(0, end));
-    return spans.map(({ first, start, end, count }) => ({
-      stream: first.kind as FrameStream,
-      timestamp: renderFrameTime(first),
-      data: selected.subarray(start, end),
-      moreLines: count - 1,
-    }));
-  }
-
-  /** Passes a frame. Returns whether it is selected. */
-  #takes(head: FrameHead, isMatch: boolean): boolean {
-    const { untilMs = Number.POSITIVE_INFINITY } = this.#query;
-    this.isOver ||= head.timeMs > untilMs || (isMatch && this.#skip === 0 && this.#left === 0);
-    if (this.isOver) return false;
-    if (isLine(head)) {
-      if (this.#isAfterGap) this.#query.onGap?.(renderFrameTime(head));
-      this.#isAfterGap = false;
-      this.last = head;
-    }
-    if (!isMatch) return false;
-    if (this.#skip > 0) {
-      this.#skip--;
-      return false;
-    }
-    this.#left--;
-    return true;
   }
 }
 
@@ -158,29 +99,45 @@ export async function* readLog(
   changes: LogChanges | undefined,
   signal: AbortSignal,
 ): AsyncGenerator<readonly LogLine[]> {
-  const selection = new Selection(query);
-  const { tail } = query;
-  const { segment = 0, count = 0 } = tail === undefined ? {} : await findTail(folder, query, tail);
-  if (tail !== undefined) selection.applyTail(segment, count, tail);
-  const cursor = new Cursor(folder, { segment, offset: 0 });
+  const segments = await segmentsSince(folder, query.sinceMs);
+  const found =
+    query.tail === undefined ? undefined : await findTail(folder, segments, query, signal);
+  const tail = found && new Tail(found.count, query);
+  const cursor = new Cursor(folder, { segment: found?.segment ?? segments[0] ?? 0, offset: 0 });
+  const search = query.search?.inLog<Run>();
+  const isProgressDue = query.search?.progress();
+  const { untilMs = Number.POSITIVE_INFINITY, onGap, onCaughtUp } = query;
+  /** The last block with lines, and the number of its file. */
+  let last: StoredBlock | undefined;
+  let segment = found?.segment ?? (await segmentBefore(folder, cursor.segment));
   try {
     for (;;) {
       // Take the version before reading, so that lines appended meanwhile cause another round.
       const version = changes?.version ?? 0;
       const isLast = !query.follow || changes === undefined || changes.isComplete;
-      for await (const frames of cursor.readBlocks()) {
+      for await (const block of cursor.readBlocks()) {
         if (signal.aborted) return;
-        selection.enter(cursor.segment);
-        const lines = selection.select(frames);
-        if (lines.length > 0) yield lines;
-        if (selection.isOver) return;
+        if (block.lastMs === 0) continue;
+        if (cursor.segment > segment + 1) onGap?.(timeOfEdge(block, 'first'));
+        [last, segment] = [block, cursor.segment];
+        const selected = await runsIn(block, query, search);
+        const runs = tail?.take(selected) ?? selected;
+        if (runs.length > 0) yield logLinesOf(query.acceptsRuns ? runs : runs.flatMap(linesOf));
+        else if (isProgressDue?.()) yield [progressAt(search?.firstHeld?.timeMs ?? block.lastMs)];
+        if (block.lastMs > untilMs) return;
+        if (tail?.isOver) break;
       }
       if (signal.aborted) return;
-      query.onCaughtUp?.(selection.last === undefined ? '' : renderFrameTime(selection.last));
+      onCaughtUp?.(last === undefined ? '' : timeOfEdge(last, 'last'));
       if (isLast) return;
       await changes.whenChanged(version, signal);
     }
   } finally {
     await cursor.close();
   }
+}
+
+/** Returns `number` unless the file before it was removed. Then the first line follows a gap. */
+async function segmentBefore(folder: string, number: number): Promise<number> {
+  return number > 1 && (await describeSegment(folder, number - 1)) === undefined ? 0 : number;
 }

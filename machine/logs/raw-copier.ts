@@ -25,6 +25,10 @@ export interface RawCopierDeps {
   readonly logger: Logger;
   /** The read buffer. All copiers share it, because only one runs at a time. */
   readonly block: Buffer;
+  /** The room on the disk for output that waits to be copied. */
+  backlogRoom?(): number;
+  /** Called when output was skipped. */
+  onSkipped?(): void;
 }
 
 export function createBlock(limits: LogLimits): Buffer {
@@ -136,8 +140,15 @@ export class RawCopier {
     const now = batchTimeMs(this.#deps.clock);
     const frames = renderFrames(this.#stream, bytes, ends, start, now, this.#times);
     await this.#writer.append(this.#stream, frames, start + consumed);
-    await this.#punch(start + consumed);
+    const end = start + consumed - ((start + consumed) % blockBytes);
+    if (end - this.#punchedTo >= this.#limits.punchBytesMin) await this.#punch(end);
     return !reachesEnd;
+  }
+
+  /** Removes all that has been copied from the raw file. */
+  async erase(): Promise<void> {
+    const end = this.#writer.positions[this.#stream];
+    if (end > this.#punchedTo && (await this.#open()) !== undefined) await this.#punch(end);
   }
 
   async close(): Promise<void> {
@@ -154,7 +165,8 @@ export class RawCopier {
   /** Returns the position to continue from. If it skips output, it adds a note to the log. */
   async #skipBacklog(handle: FileHandle, size: number): Promise<number> {
     const start = this.#writer.positions[this.#stream];
-    const backlog = backlogBytesMax(this.#limits);
+    const room = this.#deps.backlogRoom?.() ?? Number.POSITIVE_INFINITY;
+    const backlog = Math.min(room, backlogBytesMax(this.#limits));
     if (size - start <= backlog) return start;
     const middle = size - Math.floor(backlog / 2);
     // Continue at the start of a line.
@@ -166,16 +178,18 @@ export class RawCopier {
     const now = this.#deps.clock.now();
     const rawStart = target - note.length;
     const frames = renderFrames(this.#stream, note, [note.length], rawStart, now, times);
+    // This comes first, because the backlog may have filled the disk.
+    await this.#punch(target - (target % blockBytes));
     await this.#writer.append(this.#stream, frames, target);
+    this.#deps.onSkipped?.();
     return target;
   }
 
   /** Frees the copied part of the file, to which the shim keeps appending. */
-  async #punch(copiedTo: number): Promise<void> {
-    const end = copiedTo - (copiedTo % blockBytes);
-    if (!this.#canPunch || end - this.#punchedTo < this.#limits.punchBytesMin) return;
-    const length = end - this.#punchedTo;
-    const range = ['--offset', String(this.#punchedTo), '--length', String(length)];
+  async #punch(end: number): Promise<void> {
+    if (!this.#canPunch || end <= this.#punchedTo) return;
+    const start = this.#punchedTo - (this.#punchedTo % blockBytes);
+    const range = ['--offset', String(start), '--length', String(end - start)];
     try {
       await mustRun(['fallocate', '--punch-hole', ...range, this.#path], punchJob);
       this.#punchedTo = end;

@@ -20,7 +20,7 @@ async function open(t: { after(end: () => Promise<void>): void }) {
     remove: async (id: string): Promise<void> => void removed.push(id),
   };
   const start = (signal = new AbortController().signal): RemovedLogs =>
-    new RemovedLogs({ clock, logger: nullLogger, logs }, signal);
+    new RemovedLogs({ clock, logger: nullLogger, logs, shelve: async () => true }, signal);
   const add = (id: string): Promise<void> => mkdir(join(root, id));
   return { clock, removed, start, add };
 }

@@ -1,42 +1,99 @@
 /**
  * The files of a container's rotated log: `1.log`, `2.log`, … A complete file may be compressed to
- * `1.log.gz`. A compressed file is read from an uncompressed copy without a name, so that readers
- * can start anywhere in it.
+ * `1.log.zst`, whose time of modification is that of its last line. Version 0.6.0 wrote `1.log.gz`.
  */
 
 import { createReadStream, createWriteStream } from 'node:fs';
 import { type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { createGunzip, createGzip } from 'node:zlib';
+import { createGunzip } from 'node:zlib';
 import { unlessMissing } from '#lib/errors';
-import { Limiter } from '#lib/limiter';
+import { blockOf, type StoredBlock } from './block.ts';
+import { framesEnd } from './frame.ts';
+import {
+  type PackedBlock,
+  pack,
+  packedBlocks,
+  packedFrameBytesMax,
+  type Writer,
+} from './packed.ts';
 
 export function segmentPath(folder: string, number: number): string {
   return join(folder, `${number}.log`);
 }
 
-function compressedPath(folder: string, number: number): string {
-  return `${segmentPath(folder, number)}.gz`;
+export function packedPath(folder: string, number: number): string {
+  return `${segmentPath(folder, number)}.zst`;
+}
+
+/** The names that a file can have, in the order in which it gets them. */
+function pathsOf(folder: string, number: number): readonly [string, string, string] {
+  const plain = segmentPath(folder, number);
+  return [plain, `${plain}.gz`, packedPath(folder, number)];
 }
 
 /** Returns the numbers of the existing files, oldest first. */
 export async function listSegments(folder: string): Promise<readonly number[]> {
   const names = (await unlessMissing(readdir(folder))) ?? [];
-  const numbers = names.map((name) => Number(/^(\d+)\.log(?:\.gz)?$/.exec(name)?.[1] ?? 0));
+  const numbers = names.map((name) => Number(/^(\d+)\.log(?:\.gz|\.zst)?$/.exec(name)?.[1] ?? 0));
   // While a file is being replaced by its compressed form, both exist.
   return [...new Set(numbers)].filter((number) => number > 0).sort((a, b) => a - b);
 }
 
+export interface SegmentFacts {
+  readonly form: 'plain' | 'gzip' | 'packed';
+  readonly bytes: number;
+  readonly modifiedMs: number;
+}
+
+/** Undefined if the file does not exist. */
+export async function describeSegment(
+  folder: string,
+  number: number,
+): Promise<SegmentFacts | undefined> {
+  const forms = ['plain', 'gzip', 'packed'] as const;
+  for (const [index, path] of pathsOf(folder, number).entries()) {
+    const found = await stat(path, { throwIfNoEntry: false });
+    if (found === undefined) continue;
+    const form = forms[index] ?? 'packed';
+    return { form, bytes: found.size, modifiedMs: Math.round(found.mtimeMs) };
+  }
+  return undefined;
+}
+
+/** Returns the number of the file that follows. It lists the folder, which can be long, only rarely. */
+export async function nextSegment(folder: string, number: number): Promise<number | undefined> {
+  // Files go in the order of their numbers, so while this one exists, the next one was not removed.
+  const [own, next] = await Promise.all([
+    describeSegment(folder, number),
+    describeSegment(folder, number + 1),
+  ]);
+  if (next !== undefined) return number + 1;
+  return own?.form === 'plain' ? undefined : (await listSegments(folder)).find((n) => n > number);
+}
+
+export interface Segment {
+  readonly handle: FileHandle;
+  readonly isPacked: boolean;
+}
+
 /** Opens a file for reading. Returns undefined if it was removed. */
-export async function openSegment(folder: string, number: number): Promise<FileHandle | undefined> {
-  const plain = await unlessMissing(open(segmentPath(folder, number), 'r'));
-  return plain ?? (await unlessMissing(openCompressed(compressedPath(folder, number))));
+export async function openSegment(folder: string, number: number): Promise<Segment | undefined> {
+  const [plainPath, gzipPath, packed] = pathsOf(folder, number);
+  const plain = await unlessMissing(open(plainPath, 'r'));
+  if (plain !== undefined) return { handle: plain, isPacked: false };
+  const handle = await unlessMissing(open(packed, 'r'));
+  if (handle !== undefined) return { handle, isPacked: true };
+  const copy = await unlessMissing(openGzip(gzipPath));
+  return copy && { handle: copy, isPacked: false };
 }
 
 let copies = 0;
 
-async function openCompressed(path: string): Promise<FileHandle> {
+/** Returns an uncompressed copy without a name. */
+async function openGzip(path: string): Promise<FileHandle> {
+  await stat(path);
   const copy = `${path}.${process.pid}.${copies++}.tmp`;
   try {
     const target = createWriteStream(copy, { flags: 'wx', mode: 0o600 });
@@ -47,37 +104,76 @@ async function openCompressed(path: string): Promise<FileHandle> {
   }
 }
 
-/** Whether only the compressed form of the file exists. */
-export async function isCompressed(folder: string, number: number): Promise<boolean> {
-  if ((await unlessMissing(stat(segmentPath(folder, number)))) !== undefined) return false;
-  return (await unlessMissing(stat(compressedPath(folder, number)))) !== undefined;
+/** Yields the complete frames of an uncompressed file. `buffer` must hold the longest frame. */
+export async function* plainBlocks(
+  handle: FileHandle,
+  start: number,
+  buffer: Buffer,
+): AsyncGenerator<StoredBlock> {
+  for (let offset = start; ;) {
+    const { bytesRead } = await handle.read(buffer, 0, buffer.length, offset);
+    const end = framesEnd(buffer.subarray(0, bytesRead));
+    if (end === 0) return;
+    offset += end;
+    yield blockOf(buffer.subarray(0, end));
+    if (bytesRead < buffer.length) return;
+  }
 }
 
-/** Each compression keeps a thread of Node.js's pool busy, which all file access needs. */
-const compressions = new Limiter(1);
+/** Yields all blocks of a file, and none if it was removed. */
+export async function* segmentBlocks(folder: string, number: number): AsyncGenerator<StoredBlock> {
+  const segment = await openSegment(folder, number);
+  if (segment === undefined) return;
+  await using handle = segment.handle;
+  if (segment.isPacked) yield* packedBlocks(handle);
+  else {
+    const { size } = await handle.stat();
+    if (size > 0) yield* plainBlocks(handle, 0, Buffer.allocUnsafe(packedFrameBytesMax));
+  }
+}
+
+/** Replaces `path` with a file of these blocks, all at once. */
+export async function writePacked(
+  path: string,
+  blocks: Iterable<PackedBlock> | AsyncIterable<PackedBlock>,
+): Promise<void> {
+  const temporary = `${path}.tmp`;
+  try {
+    await using target = await open(temporary, 'w', 0o600);
+    let lastMs = 0;
+    for await (const block of blocks) {
+      await target.appendFile(block.bytes);
+      lastMs = Math.max(lastMs, block.lastMs);
+    }
+    await target.utimes(new Date(lastMs), new Date(lastMs));
+    // The caller removes the only other copy.
+    await target.sync();
+    await rename(temporary, path);
+  } catch (error) {
+    await rm(temporary, { force: true });
+    throw error;
+  }
+}
 
 /** Replaces a complete file by its compressed form. On failure or abort the file stays. */
-export function compressSegment(
+export async function compressSegment(
   folder: string,
   number: number,
+  writer: Writer,
   signal: AbortSignal,
 ): Promise<void> {
-  return compressions.run(async () => {
-    const path = segmentPath(folder, number);
-    const temporary = `${compressedPath(folder, number)}.tmp`;
-    try {
-      const target = createWriteStream(temporary, { mode: 0o600 });
-      await pipeline(createReadStream(path), createGzip(), target, { signal });
-      await rename(temporary, compressedPath(folder, number));
-      await rm(path, { force: true });
-    } finally {
-      await rm(temporary, { force: true });
+  const [plain, gzip, packed] = pathsOf(folder, number);
+  async function* blocks(): AsyncGenerator<PackedBlock> {
+    for await (const block of segmentBlocks(folder, number)) {
+      signal.throwIfAborted();
+      yield pack(block, writer);
     }
-  }, signal);
+  }
+  await writePacked(packed, blocks());
+  for (const path of [plain, gzip]) await rm(path, { force: true });
 }
 
 export async function removeSegment(folder: string, number: number): Promise<void> {
-  for (const path of [segmentPath(folder, number), compressedPath(folder, number)]) {
-    await rm(path, { force: true });
-  }
+  const paths = [...pathsOf(folder, number), `${packedPath(folder, number)}.tmp`];
+  await Promise.all(paths.map((path) => rm(path, { force: true })));
 }

@@ -6,25 +6,17 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { assert } from '#lib/assert';
 import { diskProblemOf, withPath } from '#lib/disk/problem';
 import { systemDisk } from '#lib/disk/system-disk';
-import {
-  type FrameKind,
-  type FrameStream,
-  frameHeadBytes,
-  readFrameHead,
-  writeFrameHead,
-} from './frame.ts';
+import { Limiter } from '#lib/limiter';
+import { forEachRun } from './block.ts';
+import { type FrameKind, type FrameStream, frameHeadBytes, writeFrameHead } from './frame.ts';
 import type { LogLimits } from './limits.ts';
 import {
-  compressSegment,
-  isCompressed,
+  describeSegment,
   listSegments,
-  openSegment,
   removeSegment,
+  segmentBlocks,
   segmentPath,
 } from './segment-files.ts';
-
-/** Bytes per read while looking for the last frame. */
-const scanBytes = 256 * 1024;
 
 export type RawPositions = Readonly<Record<FrameStream, number>>;
 
@@ -42,33 +34,17 @@ function streamOf(kind: FrameKind): FrameStream {
 
 /** Reads the frame heads of a file up to the first incomplete frame. */
 async function scanSegment(folder: string, segment: number): Promise<Scan> {
-  const handle = await openSegment(folder, segment);
-  if (handle === undefined) return emptyScan;
-  try {
-    const { size } = await handle.stat();
-    const positions: Partial<Record<FrameStream, number>> = {};
-    const block = Buffer.alloc(Math.min(size, scanBytes));
-    let end = 0;
-    for (let more = size > 0; more;) {
-      const { bytesRead } = await handle.read(block, 0, block.length, end);
-      const known = block.subarray(0, bytesRead);
-      let at = 0;
-      for (;;) {
-        const head = readFrameHead(known, at);
-        if (head === undefined) break;
-        const next = at + frameHeadBytes + head.length;
-        if (end + next > size) break;
-        positions[streamOf(head.kind)] = head.rawEnd;
-        at = next;
-        if (at > bytesRead) break;
-      }
-      end += at;
-      more = at > 0 && end < size;
-    }
-    return { end, positions };
-  } finally {
-    await handle.close();
+  const positions: Partial<Record<FrameStream, number>> = {};
+  let end = 0;
+  for await (const { frameBytes, load } of segmentBlocks(folder, segment)) {
+    const block = load();
+    end += frameBytes;
+    if (block.isDamaged) continue;
+    forEachRun(block, ({ kind, rawEnd }) => {
+      positions[streamOf(kind)] = rawEnd;
+    });
   }
+  return { end, positions };
 }
 
 /** Renders the start of a file, which stores both positions even if a stream gets no line. */
@@ -96,6 +72,8 @@ async function completePositions(
 }
 
 export class SegmentWriter {
+  /** Called when a new file has begun. */
+  onRotated: () => void = () => undefined;
   readonly folder: string;
   readonly #limits: LogLimits;
   #number: number;
@@ -103,9 +81,7 @@ export class SegmentWriter {
   #positions: RawPositions;
   /** Undefined while the file cannot be opened. Each append then tries again. */
   #handle: FileHandle | undefined;
-  /** The files that are being compressed, one after the other. */
-  #compressing = Promise.resolve();
-  readonly #closing = new AbortController();
+  readonly #turns = new Limiter(1);
 
   private constructor(
     folder: string,
@@ -124,8 +100,9 @@ export class SegmentWriter {
   static async open(folder: string, limits: LogLimits): Promise<SegmentWriter> {
     const existing = [...(await listSegments(folder))].reverse();
     const [newest = 1] = existing;
-    // After a power failure, the file that followed a compressed one may be missing.
-    const isClosed = existing.length > 0 && (await isCompressed(folder, newest));
+    // The last file of an ended container may be compressed.
+    const isClosed =
+      existing.length > 0 && (await describeSegment(folder, newest))?.form !== 'plain';
     const number = isClosed ? newest + 1 : newest;
     const older = existing.filter((other) => other < number);
     const scan = existing.includes(number) ? await scanSegment(folder, number) : emptyScan;
@@ -142,21 +119,45 @@ export class SegmentWriter {
     return this.#positions;
   }
 
-  /** Appends complete frames of one stream. `rawEnd` is the position of the last one. */
-  async append(stream: FrameStream, frames: Uint8Array, rawEnd: number): Promise<void> {
-    assert(rawEnd >= this.#positions[stream], 'the raw position never decreases');
-    if (this.#size + frames.length > this.#limits.segmentBytesMax && this.#size > 0) {
-      await this.#rotate();
-    }
-    if (this.#size === 0) await this.#write(renderMarks(this.#positions));
-    await this.#write(frames);
-    this.#positions = { ...this.#positions, [stream]: rawEnd };
+  /** The number of the current file. */
+  get number(): number {
+    return this.#number;
   }
 
-  async close(): Promise<void> {
-    this.#closing.abort();
-    await this.#compressing;
-    await this.#closeFile();
+  /** The size of the current file. */
+  get size(): number {
+    return this.#size;
+  }
+
+  /** Appends complete frames of one stream. `rawEnd` is the position of the last one. */
+  append(stream: FrameStream, frames: Uint8Array, rawEnd: number): Promise<void> {
+    return this.#turns.run(async () => {
+      assert(rawEnd >= this.#positions[stream], 'the raw position never decreases');
+      if (this.#size + frames.length > this.#limits.segmentBytesMax && this.#size > 0) {
+        await this.#rotate();
+        await this.#keepOnly(this.#limits.segmentsMax);
+        this.onRotated();
+      }
+      if (this.#size === 0) await this.#write(renderMarks(this.#positions));
+      await this.#write(frames);
+      this.#positions = { ...this.#positions, [stream]: rawEnd };
+    });
+  }
+
+  /** Removes all lines. `beforeRemoval` must stop all other work on the files. */
+  erase(beforeRemoval: () => Promise<void>): Promise<void> {
+    return this.#turns.run(async () => {
+      await beforeRemoval();
+      // This makes room on a full disk. The current file stays until a new one has the positions.
+      await this.#keepOnly(1);
+      await this.#rotate();
+      await this.#write(renderMarks(this.#positions));
+      await this.#keepOnly(1);
+    });
+  }
+
+  close(): Promise<void> {
+    return this.#turns.run(() => this.#closeFile());
   }
 
   /** Opens the current file and cuts off an incomplete frame at its end. */
@@ -198,14 +199,11 @@ export class SegmentWriter {
     this.#number++;
     this.#size = 0;
     await this.#file();
-    const numbers = await listSegments(this.folder);
-    const complete = this.#number - 1;
-    if (this.#limits.isCompressed === true) {
-      const compress = () => compressSegment(this.folder, complete, this.#closing.signal);
-      // If it fails, the file stays as it is.
-      this.#compressing = this.#compressing.then(compress).catch(() => undefined);
-    }
-    for (const number of numbers.slice(0, -this.#limits.segmentsMax)) {
+  }
+
+  async #keepOnly(count: number): Promise<void> {
+    if (count >= this.#number) return;
+    for (const number of (await listSegments(this.folder)).slice(0, -count)) {
       await removeSegment(this.folder, number);
     }
   }

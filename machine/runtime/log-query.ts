@@ -1,10 +1,11 @@
 /** What a reader asks of a container's log, and the lines that it gets. */
+import type { Search } from '#model/logging/search';
 
 export interface LogLine {
   readonly stream: 'stdout' | 'stderr';
   /** RFC 3339 with nanoseconds. */
   readonly timestamp: string;
-  /** Includes the line feed, if the program wrote one. */
+  /** Includes the line feed, if the program wrote one. Empty if a search only reports its progress. */
   readonly data: Uint8Array;
   /** How many lines follow the first one in `data`, as in a `LineRun`. Only with `acceptsRuns`. */
   readonly moreLines?: number;
@@ -21,6 +22,7 @@ export interface LogQuery {
   readonly untilMs: number | undefined;
   /** Only lines that pass this test. The line begins at `start`, and other bytes follow it. */
   readonly filter?: ((bytes: Buffer, start: number) => boolean) | undefined;
+  readonly search?: Search | undefined;
   /** Whether one `LogLine` may hold several lines, which is much cheaper. */
   readonly acceptsRuns?: boolean;
   /**

@@ -12,6 +12,7 @@ import type { ImageContent } from '../images/content/types.ts';
 import type { Healthcheck } from '../images/registry-client/image-config.ts';
 import type { CommitRequest, ImageInfo, Images } from '../images/types.ts';
 import type { NodeAccess } from './access.ts';
+import type { LogHistory } from './log-history.ts';
 import type { LogLine, LogQuery } from './log-query.ts';
 import type { MountRequest } from './mount-request.ts';
 import type { OciRuntimes } from './oci-runtimes.ts';
@@ -155,6 +156,8 @@ export interface ContainerRequest extends ContainerSettings, NodeAccess {
   readonly isRestartable?: true;
   /** Absent if the container must not end together with others. */
   readonly replica?: Replica;
+  /** The stack of a task's service, or empty. A container's label for it is up to its spec. */
+  readonly stack?: string;
 }
 
 export interface ExitStatus {
@@ -350,6 +353,7 @@ export interface Runtime {
   readonly images: Images;
   readonly content: ImageContent;
   readonly containers: Containers;
+  readonly logHistory?: LogHistory;
   /**
    * Events may be lost before a 'reconnected': then list and reconcile. Returns a function to stop.
    */

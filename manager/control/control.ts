@@ -20,6 +20,7 @@ import { dataHandlers } from './data/handlers.ts';
 import { deploymentLogHandlers } from './deployments/logs.ts';
 import { deploymentHandlers } from './deployments/records.ts';
 import { gitHandlers } from './git/handlers.ts';
+import { logErasureHandlers } from './log-erasures.ts';
 import { networkHandlers } from './networks.ts';
 import { Forecasts } from './node/forecasts.ts';
 import { nodeHandlers } from './node/nodes.ts';
@@ -83,6 +84,7 @@ export function createControl(deps: ControlDeps): ControlHandlers {
     ...group(oneOffHandlers),
     ...group(auditHandlers),
     ...group(clusterHandlers),
+    ...group(logErasureHandlers),
     ...group(dataHandlers),
     ...group((own) => userHandlers(own, issuers)),
     ...group((own) => userLoginHandlers(own, issuers)),

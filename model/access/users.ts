@@ -32,10 +32,11 @@ export function authorityIn(view: UserView): Authority | undefined {
 /** Leaves out the certificates of replaced authorities. */
 export function userOf(view: UserView, resource: Resource): User {
   const [authority] = userAuthorities.resources(view);
-  const { spec, certificates, trust } = users.of(resource);
+  const { spec, certificates, trust, grantedAtMs } = users.of(resource);
   return {
     spec,
     trust,
+    grantedAtMs,
     certificates: certificates.filter(({ authorityId }) => authorityId === authority?.id),
     id: resource.id,
     version: resource.meta?.version?.index ?? 0,

@@ -40,6 +40,8 @@ const levels = {
   stackCopies: 7,
   /** As the leader, it marks the tasks that need a user namespace. As a node, it makes one. */
   userNamespaces: 7,
+  /** The node keeps the logs of removed tasks, and searches logs. As the leader, it stores erasures. */
+  logHistory: 7,
 } as const satisfies Record<string, Level>;
 
 export type Feature = keyof typeof levels;

@@ -40,6 +40,13 @@ export function endOfLine(data: Uint8Array, start: number): number {
   return found < 0 ? data.length : found + 1;
 }
 
+/** Counts the lines between two offsets. The last one needs no line feed. */
+export function countLines(data: Uint8Array, start: number, end: number): number {
+  let count = 0;
+  for (let at = start; at < end; at = endOfLine(data, at)) count++;
+  return count;
+}
+
 /** The size with which a run counts towards the limits of queues and batches. */
 export function runBytes({ data, moreLines }: LineRun): number {
   return runHeadBytes + data.length + moreLines * lineHeadBytes;

@@ -92,6 +92,12 @@ export interface LogSettings {
   readonly options?: LogOptions;
 }
 
+/** Whether these settings, and not the swarm's retention, limit the log of an existing container. */
+export function hasOwnSize(settings: LogSettings | undefined): boolean {
+  const { driver = '', fileBytesMax, filesMax } = settings ?? {};
+  return isRemoteLogDriver(driver) || fileBytesMax !== undefined || filesMax !== undefined;
+}
+
 /** Options of every driver. */
 const modes = ['', 'blocking', 'non-blocking'];
 const bufferOption = 'max-buffer-size';

@@ -12,6 +12,10 @@ import {
   type TaskLogRequest,
 } from '#proto/gen/shoal';
 import { runBytes, splitRun } from './line-run.ts';
+import { Search, searchSilenceMsMax } from './search.ts';
+
+/** Well below the limit for a message, which also has a head for each line. */
+export const logMessageBytesMax = 128 * 1024;
 
 const limits: MergeLimits = {
   /** A longer wait means that a disk hangs. The manager that merges the nodes waits longer. */
@@ -19,8 +23,7 @@ const limits: MergeLimits = {
   /** Lines can be read a moment after their time, and those of two tasks come separately. */
   liveMs: 20,
   bytesMax: 4 * 1024 * 1024,
-  /** Well below the limit for a message, which also has a head for each line. */
-  batchBytesMax: 128 * 1024,
+  batchBytesMax: logMessageBytesMax,
 };
 
 const lineTraits = {
@@ -35,7 +38,7 @@ export interface TaskLogSource {
   read(
     task: TaskLogRequest & { readonly index: number },
     selection: LogSelection,
-    control: MergeControl<TaskLogLine>,
+    control: MergeControl<TaskLogLine> & { readonly search?: Search | undefined },
   ): AsyncIterable<readonly TaskLogLine[]>;
 }
 
@@ -44,28 +47,26 @@ export async function* mergeTaskLogs(
   source: TaskLogSource,
   signal: AbortSignal,
 ): AsyncGenerator<ReadLogsResponse> {
-  const merge = new Merge<TaskLogLine>(limits, lineTraits, source);
-  // If the requests fail, the caller has gone, and `signal` ends the merge.
-  ignoreRejection(addTasks(merge, requests, source));
-  for await (const lines of merge.batches(signal)) yield createReadLogsResponse({ lines });
-}
-
-async function addTasks(
-  merge: Merge<TaskLogLine>,
-  requests: AsyncIterable<ReadLogsRequest>,
-  source: TaskLogSource,
-): Promise<void> {
-  let selection: LogSelection | undefined;
+  const iterator = requests[Symbol.asyncIterator]();
+  const first = await iterator.next();
+  if (first.done === true) return;
+  const { selection, tasks } = first.value;
+  if (selection === undefined) throw new ShoalError('invalid_argument', 'select log lines');
+  const search = selection.search && new Search(selection.search, source.clock);
+  const pastMs = search === undefined ? limits.pastMs : searchSilenceMsMax;
+  const merge = new Merge<TaskLogLine>({ ...limits, pastMs }, lineTraits, source);
   let count = 0;
-  for await (const request of requests) {
-    selection ??= request.selection;
-    for (const task of request.tasks) {
-      const index = count++;
-      merge.add((control) => {
-        if (selection === undefined) throw new ShoalError('invalid_argument', 'select log lines');
-        return source.read({ ...task, index }, selection, control);
-      });
-    }
-  }
-  merge.close();
+  const add = (task: TaskLogRequest): void => {
+    const index = count++;
+    merge.add((control) => source.read({ ...task, index }, selection, { ...control, search }));
+  };
+  const addLater = async (): Promise<void> => {
+    for await (const request of { [Symbol.asyncIterator]: () => iterator })
+      request.tasks.forEach(add);
+    merge.close();
+  };
+  tasks.forEach(add);
+  // If the requests fail, the caller has gone, and `signal` ends the merge.
+  ignoreRejection(addLater());
+  for await (const lines of merge.batches(signal)) yield createReadLogsResponse({ lines });
 }

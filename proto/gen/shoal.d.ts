@@ -9,6 +9,7 @@ export declare const LogLineKind: {
   readonly LOG_CAUGHT_UP: 0;
   readonly LOG_STDOUT: 1;
   readonly LOG_STDERR: 2;
+  readonly LOG_PROGRESS: 3;
 };
 export type LogLineKind = (typeof LogLineKind)[keyof typeof LogLineKind];
 
@@ -17,6 +18,15 @@ export declare const BackendFaultKind: {
   readonly TLS: 1;
 };
 export type BackendFaultKind = (typeof BackendFaultKind)[keyof typeof BackendFaultKind];
+
+export declare const LogGapReason: {
+  readonly GAP_AGE: 0;
+  readonly GAP_ROOM: 1;
+  readonly GAP_OPTIONS: 2;
+  readonly GAP_ERASED: 3;
+  readonly GAP_SPEED: 4;
+};
+export type LogGapReason = (typeof LogGapReason)[keyof typeof LogGapReason];
 
 export declare const CaptureVolumesRequestStep: {
   readonly PREPARE: 0;
@@ -194,6 +204,8 @@ export interface LogSelection {
   readonly statuses: readonly string[];
   /** Only for `ReadRouteLogs`: selects the requests that took longer; 0 for all. */
   readonly slowerThanMs: number;
+  /** Not for `ReadRouteLogs`. */
+  readonly search: LogSearch | undefined;
 }
 export declare const LogSelection: MessageType<LogSelection>;
 export declare function createLogSelection(init?: Partial<LogSelection>): LogSelection;
@@ -219,6 +231,60 @@ export declare const ReadLogsResponse: MessageType<ReadLogsResponse>;
 export declare function createReadLogsResponse(init?: Partial<ReadLogsResponse>): ReadLogsResponse;
 export declare function readReadLogsResponse(reader: Reader, end: number): ReadLogsResponse;
 export declare function writeReadLogsResponse(message: ReadLogsResponse, writer: Writer): Writer;
+
+export interface ReadKeptLogsRequest {
+  /** `follow` has no effect. */
+  readonly selection: LogSelection | undefined;
+  /** The ids of the services, each with the time of the first line that the caller may see. */
+  readonly sinceMsByService: Readonly<Record<string, number>>;
+  /** If not empty, only the tasks whose ids begin so. */
+  readonly taskPrefix: string;
+  readonly skippedTaskIds: readonly string[];
+  /** Only the last lines of all tasks together. */
+  readonly tail: number | undefined;
+}
+export declare const ReadKeptLogsRequest: MessageType<ReadKeptLogsRequest>;
+export declare function createReadKeptLogsRequest(init?: Partial<ReadKeptLogsRequest>): ReadKeptLogsRequest;
+export declare function readReadKeptLogsRequest(reader: Reader, end: number): ReadKeptLogsRequest;
+export declare function writeReadKeptLogsRequest(message: ReadKeptLogsRequest, writer: Writer): Writer;
+
+export interface ReadKeptLogsResponse {
+  /** `TaskLogLine.task` is a position in this list. */
+  readonly tasks: readonly KeptTask[];
+  readonly lines: readonly TaskLogLine[];
+}
+export declare const ReadKeptLogsResponse: MessageType<ReadKeptLogsResponse>;
+export declare function createReadKeptLogsResponse(init?: Partial<ReadKeptLogsResponse>): ReadKeptLogsResponse;
+export declare function readReadKeptLogsResponse(reader: Reader, end: number): ReadKeptLogsResponse;
+export declare function writeReadKeptLogsResponse(message: ReadKeptLogsResponse, writer: Writer): Writer;
+
+export interface KeptTask {
+  readonly id: string;
+  readonly slot: number;
+  readonly serviceId: string;
+}
+export declare const KeptTask: MessageType<KeptTask>;
+export declare function createKeptTask(init?: Partial<KeptTask>): KeptTask;
+export declare function readKeptTask(reader: Reader, end: number): KeptTask;
+export declare function writeKeptTask(message: KeptTask, writer: Writer): Writer;
+
+/** The fields of a `LogErasure`. */
+export interface EraseLogsRequest {
+  readonly id: string;
+  readonly service: string;
+  readonly requestedAtMs: number;
+}
+export declare const EraseLogsRequest: MessageType<EraseLogsRequest>;
+export declare function createEraseLogsRequest(init?: Partial<EraseLogsRequest>): EraseLogsRequest;
+export declare function readEraseLogsRequest(reader: Reader, end: number): EraseLogsRequest;
+export declare function writeEraseLogsRequest(message: EraseLogsRequest, writer: Writer): Writer;
+
+export interface EraseLogsResponse {
+}
+export declare const EraseLogsResponse: MessageType<EraseLogsResponse>;
+export declare function createEraseLogsResponse(init?: Partial<EraseLogsResponse>): EraseLogsResponse;
+export declare function readEraseLogsResponse(reader: Reader, end: number): EraseLogsResponse;
+export declare function writeEraseLogsResponse(message: EraseLogsResponse, writer: Writer): Writer;
 
 export interface TaskLogLine {
   /** The position of the task among all tasks in the requests of this call, from 0. */
@@ -1149,6 +1215,91 @@ export declare const PullTaskImagesResponse: MessageType<PullTaskImagesResponse>
 export declare function createPullTaskImagesResponse(init?: Partial<PullTaskImagesResponse>): PullTaskImagesResponse;
 export declare function readPullTaskImagesResponse(reader: Reader, end: number): PullTaskImagesResponse;
 export declare function writePullTaskImagesResponse(message: PullTaskImagesResponse, writer: Writer): Writer;
+
+/** Selects lines by their text. */
+export interface LogSearch {
+  readonly text: string;
+  /** The text is a regular expression of JavaScript. */
+  readonly isRegexp: boolean;
+  readonly ignoresCase: boolean;
+  /** How many lines of the same task to add before and after each match. */
+  readonly contextLines: number;
+}
+export declare const LogSearch: MessageType<LogSearch>;
+export declare function createLogSearch(init?: Partial<LogSearch>): LogSearch;
+export declare function readLogSearch(reader: Reader, end: number): LogSearch;
+export declare function writeLogSearch(message: LogSearch, writer: Writer): Writer;
+
+/** A service is listed if any of the first four fields matches it. */
+export interface ListKeptLogsRequest {
+  readonly serviceIds: readonly string[];
+  readonly serviceName: string;
+  readonly stack: string;
+  /** The beginning of the id of one of its tasks. */
+  readonly taskPrefix: string;
+  /** Milliseconds since 1970; 0 for no limit. */
+  readonly sinceMs: number;
+  readonly untilMs: number;
+  /** The tasks that the caller reads with `ReadLogs`. */
+  readonly skippedTaskIds: readonly string[];
+}
+export declare const ListKeptLogsRequest: MessageType<ListKeptLogsRequest>;
+export declare function createListKeptLogsRequest(init?: Partial<ListKeptLogsRequest>): ListKeptLogsRequest;
+export declare function readListKeptLogsRequest(reader: Reader, end: number): ListKeptLogsRequest;
+export declare function writeListKeptLogsRequest(message: ListKeptLogsRequest, writer: Writer): Writer;
+
+export interface ListKeptLogsResponse {
+  readonly services: readonly KeptService[];
+  /** When the node was upgraded from a version that kept no logs of removed tasks; otherwise 0. */
+  readonly upgradedAtMs: number;
+}
+export declare const ListKeptLogsResponse: MessageType<ListKeptLogsResponse>;
+export declare function createListKeptLogsResponse(init?: Partial<ListKeptLogsResponse>): ListKeptLogsResponse;
+export declare function readListKeptLogsResponse(reader: Reader, end: number): ListKeptLogsResponse;
+export declare function writeListKeptLogsResponse(message: ListKeptLogsResponse, writer: Writer): Writer;
+
+export interface KeptService {
+  readonly id: string;
+  readonly name: string;
+  readonly stack: string;
+  /** Whether tasks that are not skipped may have lines in the range. */
+  readonly hasLines: boolean;
+  readonly gaps: readonly LogGap[];
+}
+export declare const KeptService: MessageType<KeptService>;
+export declare function createKeptService(init?: Partial<KeptService>): KeptService;
+export declare function readKeptService(reader: Reader, end: number): KeptService;
+export declare function writeKeptService(message: KeptService, writer: Writer): Writer;
+
+/** Lines up to this time may be missing. */
+export interface LogGap {
+  readonly reason: LogGapReason;
+  readonly untilMs: number;
+}
+export declare const LogGap: MessageType<LogGap>;
+export declare function createLogGap(init?: Partial<LogGap>): LogGap;
+export declare function readLogGap(reader: Reader, end: number): LogGap;
+export declare function writeLogGap(message: LogGap, writer: Writer): Writer;
+
+/** The beginning of a compressed block in a log file. See machine/logs/packed.ts. */
+export interface LogBlockHead {
+  /** Both are empty for a container that belongs to no service. */
+  readonly taskId: string;
+  readonly slot: number;
+  /** The times of the earliest and the latest line; 0 without lines. */
+  readonly firstMs: number;
+  readonly lastMs: number;
+  /** The size of the frames that the block replaces. */
+  readonly frameBytes: number;
+  /** The sizes of the two parts of the content, and of both together after the compression. */
+  readonly headsBytes: number;
+  readonly textBytes: number;
+  readonly packedBytes: number;
+}
+export declare const LogBlockHead: MessageType<LogBlockHead>;
+export declare function createLogBlockHead(init?: Partial<LogBlockHead>): LogBlockHead;
+export declare function readLogBlockHead(reader: Reader, end: number): LogBlockHead;
+export declare function writeLogBlockHead(message: LogBlockHead, writer: Writer): Writer;
 
 /** The first request has `start`, the others have `frame`. */
 export interface TransferRequest {
@@ -2163,6 +2314,9 @@ export declare const AgentService: {
     readonly uploadVolume: Method<UploadVolumeRequest, VolumeProgress, false, true>;
     readonly downloadVolume: Method<DownloadVolumeRequest, VolumeProgress, false, true>;
     readonly readLogs: Method<ReadLogsRequest, ReadLogsResponse, true, true>;
+    readonly listKeptLogs: Method<ListKeptLogsRequest, ListKeptLogsResponse, false, false>;
+    readonly readKeptLogs: Method<ReadKeptLogsRequest, ReadKeptLogsResponse, false, true>;
+    readonly eraseLogs: Method<EraseLogsRequest, EraseLogsResponse, false, false>;
     readonly readRouteLogs: Method<ReadLogsRequest, ReadLogsResponse, true, true>;
     readonly runInTask: Method<RunInTaskRequest, RunInTaskResponse, true, true>;
     readonly connectToTask: Method<ConnectToTaskRequest, TaskBytes, true, true>;

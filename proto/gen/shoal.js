@@ -8,11 +8,20 @@ export const LogLineKind = /* @__PURE__ */ globalThis.Object.freeze({
   LOG_CAUGHT_UP: 0,
   LOG_STDOUT: 1,
   LOG_STDERR: 2,
+  LOG_PROGRESS: 3,
 });
 
 export const BackendFaultKind = /* @__PURE__ */ globalThis.Object.freeze({
   SILENT: 0,
   TLS: 1,
+});
+
+export const LogGapReason = /* @__PURE__ */ globalThis.Object.freeze({
+  GAP_AGE: 0,
+  GAP_ROOM: 1,
+  GAP_OPTIONS: 2,
+  GAP_ERASED: 3,
+  GAP_SPEED: 4,
 });
 
 export const CaptureVolumesRequestStep = /* @__PURE__ */ globalThis.Object.freeze({
@@ -431,7 +440,7 @@ export function readReadLogsRequest(r, end) {
 export const ReadLogsRequest = /* @__PURE__ */ messageType('shoal.v1.ReadLogsRequest', createReadLogsRequest, writeReadLogsRequest, readReadLogsRequest);
 
 export function createLogSelection(init) {
-  return { stdout: false, stderr: false, follow: false, sinceMs: 0, untilMs: 0, acceptsRuns: false, host: '', statuses: emptyList, slowerThanMs: 0, ...init };
+  return { stdout: false, stderr: false, follow: false, sinceMs: 0, untilMs: 0, acceptsRuns: false, host: '', statuses: emptyList, slowerThanMs: 0, search: undefined, ...init };
 }
 export function writeLogSelection(m, w) {
   if (m.stdout !== false) w.uint32(8).bool(m.stdout);
@@ -443,6 +452,7 @@ export function writeLogSelection(m, w) {
   if (m.host !== '') w.uint32(58).string(m.host);
   if (m.statuses !== emptyList) for (const v of m.statuses) w.uint32(66).string(v);
   if (m.slowerThanMs !== 0) w.uint32(72).uint32(m.slowerThanMs);
+  if (m.search !== undefined) writeLogSearch(m.search, w.uint32(82).fork()).ldelim();
   return w;
 }
 export function readLogSelection(r, end) {
@@ -484,6 +494,10 @@ export function readLogSelection(r, end) {
       }
       case 9: {
         m.slowerThanMs = r.uint32();
+        break;
+      }
+      case 10: {
+        m.search = readLogSearch(r, readEnd(r));
         break;
       }
       default:
@@ -551,6 +565,179 @@ export function readReadLogsResponse(r, end) {
   return m;
 }
 export const ReadLogsResponse = /* @__PURE__ */ messageType('shoal.v1.ReadLogsResponse', createReadLogsResponse, writeReadLogsResponse, readReadLogsResponse);
+
+export function createReadKeptLogsRequest(init) {
+  return { selection: undefined, sinceMsByService: emptyMap, taskPrefix: '', skippedTaskIds: emptyList, tail: undefined, ...init };
+}
+export function writeReadKeptLogsRequest(m, w) {
+  if (m.selection !== undefined) writeLogSelection(m.selection, w.uint32(10).fork()).ldelim();
+  if (m.sinceMsByService !== emptyMap) for (const k of globalThis.Object.keys(m.sinceMsByService)) {
+    w.uint32(18).fork().uint32(10).string(k);
+    writeUint64(w.uint32(16), m.sinceMsByService[k]);
+    w.ldelim();
+  }
+  if (m.taskPrefix !== '') w.uint32(26).string(m.taskPrefix);
+  if (m.skippedTaskIds !== emptyList) for (const v of m.skippedTaskIds) w.uint32(34).string(v);
+  if (m.tail !== undefined) w.uint32(40).uint32(m.tail);
+  return w;
+}
+export function readReadKeptLogsRequest(r, end) {
+  const m = createReadKeptLogsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.selection = readLogSelection(r, readEnd(r));
+        break;
+      }
+      case 2: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = 0;
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = readUint64(r);
+          else r.skipType(entryTag & 7);
+        }
+        m.sinceMsByService = withEntry(m.sinceMsByService, key, value);
+        break;
+      }
+      case 3: {
+        m.taskPrefix = r.string();
+        break;
+      }
+      case 4: {
+        m.skippedTaskIds = withElement(m.skippedTaskIds, r.string());
+        break;
+      }
+      case 5: {
+        m.tail = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReadKeptLogsRequest = /* @__PURE__ */ messageType('shoal.v1.ReadKeptLogsRequest', createReadKeptLogsRequest, writeReadKeptLogsRequest, readReadKeptLogsRequest);
+
+export function createReadKeptLogsResponse(init) {
+  return { tasks: emptyList, lines: emptyList, ...init };
+}
+export function writeReadKeptLogsResponse(m, w) {
+  if (m.tasks !== emptyList) for (const v of m.tasks) writeKeptTask(v, w.uint32(10).fork()).ldelim();
+  if (m.lines !== emptyList) for (const v of m.lines) writeTaskLogLine(v, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readReadKeptLogsResponse(r, end) {
+  const m = createReadKeptLogsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.tasks = withElement(m.tasks, readKeptTask(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.lines = withElement(m.lines, readTaskLogLine(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReadKeptLogsResponse = /* @__PURE__ */ messageType('shoal.v1.ReadKeptLogsResponse', createReadKeptLogsResponse, writeReadKeptLogsResponse, readReadKeptLogsResponse);
+
+export function createKeptTask(init) {
+  return { id: '', slot: 0, serviceId: '', ...init };
+}
+export function writeKeptTask(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.slot !== 0) writeUint64(w.uint32(16), m.slot);
+  if (m.serviceId !== '') w.uint32(26).string(m.serviceId);
+  return w;
+}
+export function readKeptTask(r, end) {
+  const m = createKeptTask();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.slot = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.serviceId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const KeptTask = /* @__PURE__ */ messageType('shoal.v1.KeptTask', createKeptTask, writeKeptTask, readKeptTask);
+
+export function createEraseLogsRequest(init) {
+  return { id: '', service: '', requestedAtMs: 0, ...init };
+}
+export function writeEraseLogsRequest(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.service !== '') w.uint32(18).string(m.service);
+  if (m.requestedAtMs !== 0) writeUint64(w.uint32(24), m.requestedAtMs);
+  return w;
+}
+export function readEraseLogsRequest(r, end) {
+  const m = createEraseLogsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.service = r.string();
+        break;
+      }
+      case 3: {
+        m.requestedAtMs = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EraseLogsRequest = /* @__PURE__ */ messageType('shoal.v1.EraseLogsRequest', createEraseLogsRequest, writeEraseLogsRequest, readEraseLogsRequest);
+
+export function createEraseLogsResponse(init) {
+  return { ...init };
+}
+export function writeEraseLogsResponse(m, w) {
+  return w;
+}
+export function readEraseLogsResponse(r, end) {
+  const m = createEraseLogsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const EraseLogsResponse = /* @__PURE__ */ messageType('shoal.v1.EraseLogsResponse', createEraseLogsResponse, writeEraseLogsResponse, readEraseLogsResponse);
 
 export function createTaskLogLine(init) {
   return { task: 0, time: '', kind: 0, data: emptyBytes, attributes: emptyMap, moreLines: 0, ...init };
@@ -3384,6 +3571,260 @@ export function readPullTaskImagesResponse(r, end) {
   return m;
 }
 export const PullTaskImagesResponse = /* @__PURE__ */ messageType('shoal.v1.PullTaskImagesResponse', createPullTaskImagesResponse, writePullTaskImagesResponse, readPullTaskImagesResponse);
+
+export function createLogSearch(init) {
+  return { text: '', isRegexp: false, ignoresCase: false, contextLines: 0, ...init };
+}
+export function writeLogSearch(m, w) {
+  if (m.text !== '') w.uint32(10).string(m.text);
+  if (m.isRegexp !== false) w.uint32(16).bool(m.isRegexp);
+  if (m.ignoresCase !== false) w.uint32(24).bool(m.ignoresCase);
+  if (m.contextLines !== 0) w.uint32(32).uint32(m.contextLines);
+  return w;
+}
+export function readLogSearch(r, end) {
+  const m = createLogSearch();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.text = r.string();
+        break;
+      }
+      case 2: {
+        m.isRegexp = r.bool();
+        break;
+      }
+      case 3: {
+        m.ignoresCase = r.bool();
+        break;
+      }
+      case 4: {
+        m.contextLines = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const LogSearch = /* @__PURE__ */ messageType('shoal.v1.LogSearch', createLogSearch, writeLogSearch, readLogSearch);
+
+export function createListKeptLogsRequest(init) {
+  return { serviceIds: emptyList, serviceName: '', stack: '', taskPrefix: '', sinceMs: 0, untilMs: 0, skippedTaskIds: emptyList, ...init };
+}
+export function writeListKeptLogsRequest(m, w) {
+  if (m.serviceIds !== emptyList) for (const v of m.serviceIds) w.uint32(10).string(v);
+  if (m.serviceName !== '') w.uint32(18).string(m.serviceName);
+  if (m.stack !== '') w.uint32(26).string(m.stack);
+  if (m.taskPrefix !== '') w.uint32(34).string(m.taskPrefix);
+  if (m.sinceMs !== 0) writeUint64(w.uint32(40), m.sinceMs);
+  if (m.untilMs !== 0) writeUint64(w.uint32(48), m.untilMs);
+  if (m.skippedTaskIds !== emptyList) for (const v of m.skippedTaskIds) w.uint32(58).string(v);
+  return w;
+}
+export function readListKeptLogsRequest(r, end) {
+  const m = createListKeptLogsRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceIds = withElement(m.serviceIds, r.string());
+        break;
+      }
+      case 2: {
+        m.serviceName = r.string();
+        break;
+      }
+      case 3: {
+        m.stack = r.string();
+        break;
+      }
+      case 4: {
+        m.taskPrefix = r.string();
+        break;
+      }
+      case 5: {
+        m.sinceMs = readUint64(r);
+        break;
+      }
+      case 6: {
+        m.untilMs = readUint64(r);
+        break;
+      }
+      case 7: {
+        m.skippedTaskIds = withElement(m.skippedTaskIds, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListKeptLogsRequest = /* @__PURE__ */ messageType('shoal.v1.ListKeptLogsRequest', createListKeptLogsRequest, writeListKeptLogsRequest, readListKeptLogsRequest);
+
+export function createListKeptLogsResponse(init) {
+  return { services: emptyList, upgradedAtMs: 0, ...init };
+}
+export function writeListKeptLogsResponse(m, w) {
+  if (m.services !== emptyList) for (const v of m.services) writeKeptService(v, w.uint32(10).fork()).ldelim();
+  if (m.upgradedAtMs !== 0) writeUint64(w.uint32(16), m.upgradedAtMs);
+  return w;
+}
+export function readListKeptLogsResponse(r, end) {
+  const m = createListKeptLogsResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.services = withElement(m.services, readKeptService(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.upgradedAtMs = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ListKeptLogsResponse = /* @__PURE__ */ messageType('shoal.v1.ListKeptLogsResponse', createListKeptLogsResponse, writeListKeptLogsResponse, readListKeptLogsResponse);
+
+export function createKeptService(init) {
+  return { id: '', name: '', stack: '', hasLines: false, gaps: emptyList, ...init };
+}
+export function writeKeptService(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.name !== '') w.uint32(18).string(m.name);
+  if (m.stack !== '') w.uint32(26).string(m.stack);
+  if (m.hasLines !== false) w.uint32(32).bool(m.hasLines);
+  if (m.gaps !== emptyList) for (const v of m.gaps) writeLogGap(v, w.uint32(42).fork()).ldelim();
+  return w;
+}
+export function readKeptService(r, end) {
+  const m = createKeptService();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.name = r.string();
+        break;
+      }
+      case 3: {
+        m.stack = r.string();
+        break;
+      }
+      case 4: {
+        m.hasLines = r.bool();
+        break;
+      }
+      case 5: {
+        m.gaps = withElement(m.gaps, readLogGap(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const KeptService = /* @__PURE__ */ messageType('shoal.v1.KeptService', createKeptService, writeKeptService, readKeptService);
+
+export function createLogGap(init) {
+  return { reason: 0, untilMs: 0, ...init };
+}
+export function writeLogGap(m, w) {
+  if (m.reason !== 0) w.uint32(8).int32(m.reason);
+  if (m.untilMs !== 0) writeUint64(w.uint32(16), m.untilMs);
+  return w;
+}
+export function readLogGap(r, end) {
+  const m = createLogGap();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.reason = r.int32();
+        break;
+      }
+      case 2: {
+        m.untilMs = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const LogGap = /* @__PURE__ */ messageType('shoal.v1.LogGap', createLogGap, writeLogGap, readLogGap);
+
+export function createLogBlockHead(init) {
+  return { taskId: '', slot: 0, firstMs: 0, lastMs: 0, frameBytes: 0, headsBytes: 0, textBytes: 0, packedBytes: 0, ...init };
+}
+export function writeLogBlockHead(m, w) {
+  if (m.taskId !== '') w.uint32(10).string(m.taskId);
+  if (m.slot !== 0) writeUint64(w.uint32(16), m.slot);
+  if (m.firstMs !== 0) writeUint64(w.uint32(24), m.firstMs);
+  if (m.lastMs !== 0) writeUint64(w.uint32(32), m.lastMs);
+  if (m.frameBytes !== 0) w.uint32(40).uint32(m.frameBytes);
+  if (m.headsBytes !== 0) w.uint32(48).uint32(m.headsBytes);
+  if (m.textBytes !== 0) w.uint32(56).uint32(m.textBytes);
+  if (m.packedBytes !== 0) w.uint32(64).uint32(m.packedBytes);
+  return w;
+}
+export function readLogBlockHead(r, end) {
+  const m = createLogBlockHead();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.taskId = r.string();
+        break;
+      }
+      case 2: {
+        m.slot = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.firstMs = readUint64(r);
+        break;
+      }
+      case 4: {
+        m.lastMs = readUint64(r);
+        break;
+      }
+      case 5: {
+        m.frameBytes = r.uint32();
+        break;
+      }
+      case 6: {
+        m.headsBytes = r.uint32();
+        break;
+      }
+      case 7: {
+        m.textBytes = r.uint32();
+        break;
+      }
+      case 8: {
+        m.packedBytes = r.uint32();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const LogBlockHead = /* @__PURE__ */ messageType('shoal.v1.LogBlockHead', createLogBlockHead, writeLogBlockHead, readLogBlockHead);
 
 export function createTransferRequest(init) {
   return { start: undefined, frame: undefined, ...init };
@@ -6542,6 +6983,30 @@ export const AgentService = {
       response: ReadLogsResponse,
       requestStream: true,
       responseStream: true,
+      roles: ["manager"],
+    },
+    listKeptLogs: {
+      path: '/shoal.v1.Agent/ListKeptLogs',
+      request: ListKeptLogsRequest,
+      response: ListKeptLogsResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    readKeptLogs: {
+      path: '/shoal.v1.Agent/ReadKeptLogs',
+      request: ReadKeptLogsRequest,
+      response: ReadKeptLogsResponse,
+      requestStream: false,
+      responseStream: true,
+      roles: ["manager"],
+    },
+    eraseLogs: {
+      path: '/shoal.v1.Agent/EraseLogs',
+      request: EraseLogsRequest,
+      response: EraseLogsResponse,
+      requestStream: false,
+      responseStream: false,
       roles: ["manager"],
     },
     readRouteLogs: {

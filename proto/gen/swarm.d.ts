@@ -3649,6 +3649,23 @@ export declare function createUpdateClusterResponse(init?: Partial<UpdateCluster
 export declare function readUpdateClusterResponse(reader: Reader, end: number): UpdateClusterResponse;
 export declare function writeUpdateClusterResponse(message: UpdateClusterResponse, writer: Writer): Writer;
 
+export interface AddLogErasureRequest {
+  /** A name or an id. */
+  readonly service: string;
+}
+export declare const AddLogErasureRequest: MessageType<AddLogErasureRequest>;
+export declare function createAddLogErasureRequest(init?: Partial<AddLogErasureRequest>): AddLogErasureRequest;
+export declare function readAddLogErasureRequest(reader: Reader, end: number): AddLogErasureRequest;
+export declare function writeAddLogErasureRequest(message: AddLogErasureRequest, writer: Writer): Writer;
+
+export interface AddLogErasureResponse {
+  readonly erasure: LogErasure | undefined;
+}
+export declare const AddLogErasureResponse: MessageType<AddLogErasureResponse>;
+export declare function createAddLogErasureResponse(init?: Partial<AddLogErasureResponse>): AddLogErasureResponse;
+export declare function readAddLogErasureResponse(reader: Reader, end: number): AddLogErasureResponse;
+export declare function writeAddLogErasureResponse(message: AddLogErasureResponse, writer: Writer): Writer;
+
 export interface GetSecretRequest {
   readonly secretId: string;
 }
@@ -5181,11 +5198,25 @@ export interface Cluster {
   readonly encryptsPublicTraffic: boolean;
   /** Shoal only. The services that could not have user namespaces when those became the default. */
   readonly hostUsernsServiceIds: readonly string[];
+  /** Shoal only. The last requests to erase logs, oldest first, for nodes that were away. */
+  readonly logErasures: readonly LogErasure[];
 }
 export declare const Cluster: MessageType<Cluster>;
 export declare function createCluster(init?: Partial<Cluster>): Cluster;
 export declare function readCluster(reader: Reader, end: number): Cluster;
 export declare function writeCluster(message: Cluster, writer: Writer): Writer;
+
+/** Shoal only. Each node erases the logs of all services that have had this name or id, once. */
+export interface LogErasure {
+  /** Random. */
+  readonly id: string;
+  readonly service: string;
+  readonly requestedAtMs: number;
+}
+export declare const LogErasure: MessageType<LogErasure>;
+export declare function createLogErasure(init?: Partial<LogErasure>): LogErasure;
+export declare function readLogErasure(reader: Reader, end: number): LogErasure;
+export declare function writeLogErasure(message: LogErasure, writer: Writer): Writer;
 
 /** A secret in the store. */
 export interface Secret {
@@ -5489,6 +5520,9 @@ export declare function writeManagerStatus(message: ManagerStatus, writer: Write
 export interface BlacklistedCertificate {
   /** When the entry can be deleted. */
   readonly expiry: Timestamp | undefined;
+  /** Shoal only. With them, a search can say whose logs are gone. */
+  readonly hostname: string;
+  readonly removedAtMs: number;
 }
 export declare const BlacklistedCertificate: MessageType<BlacklistedCertificate>;
 export declare function createBlacklistedCertificate(init?: Partial<BlacklistedCertificate>): BlacklistedCertificate;
@@ -6422,6 +6456,8 @@ export interface User {
   readonly createdAtMs: number;
   /** Makes this user a rule: it has no certificates, and gives its role to those who log in. */
   readonly trust: Trust | undefined;
+  /** When the user got each entry of `spec.stacks`. A missing entry is as old as the user. */
+  readonly grantedAtMs: Readonly<Record<string, number>>;
 }
 export declare const User: MessageType<User>;
 export declare function createUser(init?: Partial<User>): User;
@@ -7109,11 +7145,23 @@ export interface SessionMessage {
   readonly signatures: SignaturePolicy | undefined;
   /** Whether the containers of `docker run` get their own user namespace by default. */
   readonly isUsernsPrivate: boolean;
+  readonly logPolicy: LogPolicy | undefined;
 }
 export declare const SessionMessage: MessageType<SessionMessage>;
 export declare function createSessionMessage(init?: Partial<SessionMessage>): SessionMessage;
 export declare function readSessionMessage(reader: Reader, end: number): SessionMessage;
 export declare function writeSessionMessage(message: SessionMessage, writer: Writer): Writer;
+
+export interface LogPolicy {
+  /** The cluster's label `shoal.log-retention`. */
+  readonly retention: string;
+  /** Oldest first. */
+  readonly erasures: readonly LogErasure[];
+}
+export declare const LogPolicy: MessageType<LogPolicy>;
+export declare function createLogPolicy(init?: Partial<LogPolicy>): LogPolicy;
+export declare function readLogPolicy(reader: Reader, end: number): LogPolicy;
+export declare function writeLogPolicy(message: LogPolicy, writer: Writer): Writer;
 
 export interface SignaturePolicy {
   /** The cluster's label `shoal.require-signature`. */
@@ -7554,6 +7602,7 @@ export declare const ControlService: {
     readonly getCluster: Method<GetClusterRequest, GetClusterResponse, false, false>;
     readonly listClusters: Method<ListClustersRequest, ListClustersResponse, false, false>;
     readonly updateCluster: Method<UpdateClusterRequest, UpdateClusterResponse, false, false>;
+    readonly addLogErasure: Method<AddLogErasureRequest, AddLogErasureResponse, false, false>;
     readonly getSecret: Method<GetSecretRequest, GetSecretResponse, false, false>;
     readonly updateSecret: Method<UpdateSecretRequest, UpdateSecretResponse, false, false>;
     readonly listSecrets: Method<ListSecretsRequest, ListSecretsResponse, false, false>;

@@ -9687,6 +9687,54 @@ export function readUpdateClusterResponse(r, end) {
 }
 export const UpdateClusterResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.UpdateClusterResponse', createUpdateClusterResponse, writeUpdateClusterResponse, readUpdateClusterResponse);
 
+export function createAddLogErasureRequest(init) {
+  return { service: '', ...init };
+}
+export function writeAddLogErasureRequest(m, w) {
+  if (m.service !== '') w.uint32(10).string(m.service);
+  return w;
+}
+export function readAddLogErasureRequest(r, end) {
+  const m = createAddLogErasureRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.service = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AddLogErasureRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.AddLogErasureRequest', createAddLogErasureRequest, writeAddLogErasureRequest, readAddLogErasureRequest);
+
+export function createAddLogErasureResponse(init) {
+  return { erasure: undefined, ...init };
+}
+export function writeAddLogErasureResponse(m, w) {
+  if (m.erasure !== undefined) writeLogErasure(m.erasure, w.uint32(10).fork()).ldelim();
+  return w;
+}
+export function readAddLogErasureResponse(r, end) {
+  const m = createAddLogErasureResponse();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.erasure = readLogErasure(r, readEnd(r));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AddLogErasureResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.AddLogErasureResponse', createAddLogErasureResponse, writeAddLogErasureResponse, readAddLogErasureResponse);
+
 export function createGetSecretRequest(init) {
   return { secretId: '', ...init };
 }
@@ -14270,7 +14318,7 @@ export function readNetwork(r, end) {
 export const Network = /* @__PURE__ */ messageType('docker.swarmkit.v1.Network', createNetwork, writeNetwork, readNetwork);
 
 export function createCluster(init) {
-  return { id: '', meta: undefined, spec: undefined, rootCa: undefined, networkBootstrapKeys: emptyList, encryptionKeyLamportClock: 0, blacklistedCertificates: emptyMap, unlockKeys: emptyList, fips: false, defaultAddressPool: emptyList, subnetSize: 0, vxlanudpport: 0, formerHeartbeatPeriod: undefined, encryptsPublicTraffic: false, hostUsernsServiceIds: emptyList, ...init };
+  return { id: '', meta: undefined, spec: undefined, rootCa: undefined, networkBootstrapKeys: emptyList, encryptionKeyLamportClock: 0, blacklistedCertificates: emptyMap, unlockKeys: emptyList, fips: false, defaultAddressPool: emptyList, subnetSize: 0, vxlanudpport: 0, formerHeartbeatPeriod: undefined, encryptsPublicTraffic: false, hostUsernsServiceIds: emptyList, logErasures: emptyList, ...init };
 }
 export function writeCluster(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -14292,6 +14340,7 @@ export function writeCluster(m, w) {
   if (m.formerHeartbeatPeriod !== undefined) writeDuration(m.formerHeartbeatPeriod, w.uint32(8722).fork()).ldelim();
   if (m.encryptsPublicTraffic !== false) w.uint32(8728).bool(m.encryptsPublicTraffic);
   if (m.hostUsernsServiceIds !== emptyList) for (const v of m.hostUsernsServiceIds) w.uint32(8738).string(v);
+  if (m.logErasures !== emptyList) for (const v of m.logErasures) writeLogErasure(v, w.uint32(8746).fork()).ldelim();
   return w;
 }
 export function readCluster(r, end) {
@@ -14368,6 +14417,10 @@ export function readCluster(r, end) {
         m.hostUsernsServiceIds = withElement(m.hostUsernsServiceIds, r.string());
         break;
       }
+      case 1093: {
+        m.logErasures = withElement(m.logErasures, readLogErasure(r, readEnd(r)));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -14375,6 +14428,40 @@ export function readCluster(r, end) {
   return m;
 }
 export const Cluster = /* @__PURE__ */ messageType('docker.swarmkit.v1.Cluster', createCluster, writeCluster, readCluster);
+
+export function createLogErasure(init) {
+  return { id: '', service: '', requestedAtMs: 0, ...init };
+}
+export function writeLogErasure(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.service !== '') w.uint32(18).string(m.service);
+  if (m.requestedAtMs !== 0) writeUint64(w.uint32(24), m.requestedAtMs);
+  return w;
+}
+export function readLogErasure(r, end) {
+  const m = createLogErasure();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.service = r.string();
+        break;
+      }
+      case 3: {
+        m.requestedAtMs = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const LogErasure = /* @__PURE__ */ messageType('docker.swarmkit.v1.LogErasure', createLogErasure, writeLogErasure, readLogErasure);
 
 export function createSecret(init) {
   return { id: '', meta: undefined, spec: undefined, internal: false, copyId: '', ...init };
@@ -15230,10 +15317,12 @@ export function readManagerStatus(r, end) {
 export const ManagerStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.ManagerStatus', createManagerStatus, writeManagerStatus, readManagerStatus);
 
 export function createBlacklistedCertificate(init) {
-  return { expiry: undefined, ...init };
+  return { expiry: undefined, hostname: '', removedAtMs: 0, ...init };
 }
 export function writeBlacklistedCertificate(m, w) {
   if (m.expiry !== undefined) writeTimestamp(m.expiry, w.uint32(10).fork()).ldelim();
+  if (m.hostname !== '') w.uint32(8002).string(m.hostname);
+  if (m.removedAtMs !== 0) writeUint64(w.uint32(8008), m.removedAtMs);
   return w;
 }
 export function readBlacklistedCertificate(r, end) {
@@ -15243,6 +15332,14 @@ export function readBlacklistedCertificate(r, end) {
     switch (tag >>> 3) {
       case 1: {
         m.expiry = readTimestamp(r, readEnd(r));
+        break;
+      }
+      case 1000: {
+        m.hostname = r.string();
+        break;
+      }
+      case 1001: {
+        m.removedAtMs = readUint64(r);
         break;
       }
       default:
@@ -17939,7 +18036,7 @@ export function readUserCertificate(r, end) {
 export const UserCertificate = /* @__PURE__ */ messageType('docker.swarmkit.v1.UserCertificate', createUserCertificate, writeUserCertificate, readUserCertificate);
 
 export function createUser(init) {
-  return { spec: undefined, certificates: emptyList, id: '', version: 0, createdAtMs: 0, trust: undefined, ...init };
+  return { spec: undefined, certificates: emptyList, id: '', version: 0, createdAtMs: 0, trust: undefined, grantedAtMs: emptyMap, ...init };
 }
 export function writeUser(m, w) {
   if (m.spec !== undefined) writeUserSpec(m.spec, w.uint32(10).fork()).ldelim();
@@ -17948,6 +18045,11 @@ export function writeUser(m, w) {
   if (m.version !== 0) writeUint64(w.uint32(32), m.version);
   if (m.createdAtMs !== 0) writeUint64(w.uint32(40), m.createdAtMs);
   if (m.trust !== undefined) writeTrust(m.trust, w.uint32(50).fork()).ldelim();
+  if (m.grantedAtMs !== emptyMap) for (const k of globalThis.Object.keys(m.grantedAtMs)) {
+    w.uint32(58).fork().uint32(10).string(k);
+    writeUint64(w.uint32(16), m.grantedAtMs[k]);
+    w.ldelim();
+  }
   return w;
 }
 export function readUser(r, end) {
@@ -17977,6 +18079,19 @@ export function readUser(r, end) {
       }
       case 6: {
         m.trust = readTrust(r, readEnd(r));
+        break;
+      }
+      case 7: {
+        const entryEnd = readEnd(r);
+        let key = '';
+        let value = 0;
+        while (r.pos < entryEnd) {
+          const entryTag = r.uint32();
+          if (entryTag >>> 3 === 1) key = r.string();
+          else if (entryTag >>> 3 === 2) value = readUint64(r);
+          else r.skipType(entryTag & 7);
+        }
+        m.grantedAtMs = withEntry(m.grantedAtMs, key, value);
         break;
       }
       default:
@@ -19979,7 +20094,7 @@ export function readRunningTasks(r, end) {
 export const RunningTasks = /* @__PURE__ */ messageType('docker.swarmkit.v1.RunningTasks', createRunningTasks, writeRunningTasks, readRunningTasks);
 
 export function createSessionMessage(init) {
-  return { sessionId: '', node: undefined, managers: emptyList, networkBootstrapKeys: emptyList, rootCa: emptyBytes, policy: undefined, signatures: undefined, isUsernsPrivate: false, ...init };
+  return { sessionId: '', node: undefined, managers: emptyList, networkBootstrapKeys: emptyList, rootCa: emptyBytes, policy: undefined, signatures: undefined, isUsernsPrivate: false, logPolicy: undefined, ...init };
 }
 export function writeSessionMessage(m, w) {
   if (m.sessionId !== '') w.uint32(10).string(m.sessionId);
@@ -19990,6 +20105,7 @@ export function writeSessionMessage(m, w) {
   if (m.policy !== undefined) writeHostAccessPolicy(m.policy, w.uint32(8002).fork()).ldelim();
   if (m.signatures !== undefined) writeSignaturePolicy(m.signatures, w.uint32(9602).fork()).ldelim();
   if (m.isUsernsPrivate !== false) w.uint32(9608).bool(m.isUsernsPrivate);
+  if (m.logPolicy !== undefined) writeLogPolicy(m.logPolicy, w.uint32(9618).fork()).ldelim();
   return w;
 }
 export function readSessionMessage(r, end) {
@@ -20029,6 +20145,10 @@ export function readSessionMessage(r, end) {
         m.isUsernsPrivate = r.bool();
         break;
       }
+      case 1202: {
+        m.logPolicy = readLogPolicy(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -20036,6 +20156,35 @@ export function readSessionMessage(r, end) {
   return m;
 }
 export const SessionMessage = /* @__PURE__ */ messageType('docker.swarmkit.v1.SessionMessage', createSessionMessage, writeSessionMessage, readSessionMessage);
+
+export function createLogPolicy(init) {
+  return { retention: '', erasures: emptyList, ...init };
+}
+export function writeLogPolicy(m, w) {
+  if (m.retention !== '') w.uint32(10).string(m.retention);
+  if (m.erasures !== emptyList) for (const v of m.erasures) writeLogErasure(v, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readLogPolicy(r, end) {
+  const m = createLogPolicy();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.retention = r.string();
+        break;
+      }
+      case 2: {
+        m.erasures = withElement(m.erasures, readLogErasure(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const LogPolicy = /* @__PURE__ */ messageType('docker.swarmkit.v1.LogPolicy', createLogPolicy, writeLogPolicy, readLogPolicy);
 
 export function createSignaturePolicy(init) {
   return { rules: '', ...init };
@@ -21700,6 +21849,14 @@ export const ControlService = {
       path: '/docker.swarmkit.v1.Control/UpdateCluster',
       request: UpdateClusterRequest,
       response: UpdateClusterResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    addLogErasure: {
+      path: '/docker.swarmkit.v1.Control/AddLogErasure',
+      request: AddLogErasureRequest,
+      response: AddLogErasureResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

@@ -115,6 +115,7 @@ export function containerRequest(
     ...access,
     ...(runtime === '' ? {} : { runtime }),
     ...replicaOf(task),
+    stack: stackOf(task.serviceAnnotations),
   };
 }
 

@@ -11,6 +11,7 @@ import { Limiter } from '#lib/limiter';
 import { abortable } from '#lib/signal';
 import { hasReadableLog, noLogDriver, unreadableLogText } from '#model/logging/log-driver';
 import { shownAttributes } from '#model/logging/log-origin';
+import { type LogOwner, ownerOf } from '#model/logging/log-owner';
 import { Status } from '#proto/gen/containerd/task-types';
 import type { Mount } from '#proto/gen/containerd/types';
 import { callOptions } from '../../containerd-client/connection.ts';
@@ -230,6 +231,12 @@ export class ContainerdContainers implements Containers {
     yield* logs.read(id, query, signal);
   }
 
+  /** The owners of the logs of existing containers, by container id. */
+  async logOwners(): Promise<ReadonlyMap<string, LogOwner | undefined>> {
+    const records = await this.#records.all();
+    return new Map(records.map(({ request }) => [request.id, ownerOf(request)]));
+  }
+
   async logAttributes(id: string): Promise<Readonly<Record<string, string>>> {
     const { options } = (await this.#records.find(id))?.request.log ?? {};
     const origin = options === undefined ? undefined : await this.#deps.originOf(id);
@@ -358,7 +365,7 @@ export class ContainerdContainers implements Containers {
       if (startedAt === undefined) continue;
       const { id, log } = request;
       if (exit === undefined) {
-        await this.#ofOneLog(id, this.#deps.logs.follow(id, log));
+        await this.#ofOneLog(id, this.#deps.logs.follow(id, log, ownerOf(request)));
         this.#exits.follow(id);
       }
       // Also that of an ended container, whose last lines may still wait.
@@ -398,7 +405,10 @@ export class ContainerdContainers implements Containers {
       const record = await this.#records.find(id);
       if (record?.startedAt === undefined || record.exit === undefined) return;
       await this.#exits.settled(id);
-      await this.#ofOneLog(id, this.#deps.logs.follow(id, record.request.log));
+      await this.#ofOneLog(
+        id,
+        this.#deps.logs.follow(id, record.request.log, ownerOf(record.request)),
+      );
       await this.#exits.settle(id);
     };
     const ids = records.flatMap(({ request: { id }, exit }) => (exit && tasks?.has(id) ? id : []));

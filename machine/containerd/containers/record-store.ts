@@ -112,6 +112,11 @@ export class RecordStore {
       if (!written.has(id)) this.#set(id, listed.get(id));
     }
     this.#isLoaded = true;
+    return this.all();
+  }
+
+  async all(): Promise<readonly ContainerRecord[]> {
+    if (!this.#isLoaded) return this.load();
     const records = await Promise.all([...this.#cache.keys()].map((id) => this.find(id)));
     return records.filter((record) => record !== undefined);
   }

@@ -8,6 +8,7 @@ import { hasCode, isShoalError, ShoalError } from '#lib/errors';
 import { createFifos } from '#lib/linux/files';
 import { readKernelFile } from '#lib/linux/kernel-files';
 import { noLogDriver } from '#model/logging/log-driver';
+import { ownerOf } from '#model/logging/log-owner';
 import { TaskError } from '#model/reasons/task';
 import { idCount } from '#model/userns/ids';
 import { Status } from '#proto/gen/containerd/task-types';
@@ -252,7 +253,9 @@ export class Starter {
       imageMounts.whileMounted(record.images ?? [], mapLayers, () => create(mapLayers)),
     );
     const marking = this.#records.mark(id, startedLabel, startedAt);
-    const following = logs.follow(id, log).then(() => forwarders.follow(id, log));
+    const following = logs
+      .follow(id, log, ownerOf(record.request))
+      .then(() => forwarders.follow(id, log));
     const [created, marked] = await Promise.allSettled([creating, marking, following]);
     if (marked.status === 'rejected') throw marked.reason;
     return created;

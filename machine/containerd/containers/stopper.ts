@@ -5,6 +5,7 @@ import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { ignoreRejection } from '#lib/signal';
 import { sigkill, signalNumber } from '#model/kernel/signals';
 import { hasReadableLog } from '#model/logging/log-driver';
+import { ownerOf } from '#model/logging/log-owner';
 import { Status } from '#proto/gen/containerd/task-types';
 import { callOptions } from '../../containerd-client/connection.ts';
 import type { ExitStatus } from '../../runtime/types.ts';
@@ -105,7 +106,7 @@ export class Stopper {
     const { snapshotter } = this.#options;
     await Promise.all([
       unlessMissing(connection.clients.snapshots.remove({ snapshotter, key: id }, callOptions)),
-      isKept ? removedLogs.keep(id, keptLogMs) : logs.remove(id),
+      isKept ? removedLogs.keep(id, keptLogMs, record && ownerOf(record.request)) : logs.remove(id),
     ]);
     // Delete the record last, so that an interrupted removal can be found and repeated.
     await this.#records.delete(id);

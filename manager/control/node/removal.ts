@@ -93,9 +93,14 @@ function blacklist(tx: WriteTx, node: Node, nowMs: number): void {
     ([, { expiry }]) => msOfTimestamp(expiry) > nowMs,
   );
   const expiry = timestampOfMs(certificateExpiryMs(node, cluster, nowMs) + blacklistSlackMs);
+  const [hostname, removedAtMs] = [node.description?.hostname ?? '', Math.floor(nowMs)];
   const blacklistedCertificates = {
     ...Object.fromEntries(kept),
-    [node.certificate?.cn || node.id]: BlacklistedCertificate.create({ expiry }),
+    [node.certificate?.cn || node.id]: BlacklistedCertificate.create({
+      expiry,
+      hostname,
+      removedAtMs,
+    }),
   };
   tx.update('cluster', { ...cluster, blacklistedCertificates });
 }

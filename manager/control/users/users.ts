@@ -3,6 +3,7 @@ import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import type { Issuers } from '#lib/oidc/issuers';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { grantsAfter } from '#model/access/grants';
 import { check, validateUserSpec } from '#model/access/roles';
 import {
   authorityIn,
@@ -47,9 +48,14 @@ type UserMethods =
 function save(
   tx: WriteTx,
   { id, annotations }: Pick<Resource, 'id' | 'annotations'>,
-  { spec, certificates, trust }: Pick<User, 'spec' | 'certificates'> & Partial<User>,
+  {
+    spec,
+    certificates,
+    trust,
+    grantedAtMs = {},
+  }: Pick<User, 'spec' | 'certificates'> & Partial<User>,
 ): Resource {
-  return users.write(tx, id, User.create({ spec, certificates, trust }), annotations);
+  return users.write(tx, id, User.create({ spec, certificates, trust, grantedAtMs }), annotations);
 }
 
 function requireUser(tx: WriteTx, name: string): Resource {
@@ -124,7 +130,7 @@ async function createRule(
 function renew(deps: ControlDeps, tx: WriteTx, request: RenewUserRequest): IssuedUserResponse {
   const { name, keepOld } = request;
   const resource = requireUser(tx, name);
-  const { spec, certificates, trust } = userOf(tx, resource);
+  const { spec, certificates, trust, grantedAtMs } = userOf(tx, resource);
   if (trust !== undefined) {
     const message = `${name} is a rule: "shoal user login" issues its certificates`;
     throw new ShoalError('failed_precondition', message);
@@ -137,7 +143,7 @@ function renew(deps: ControlDeps, tx: WriteTx, request: RenewUserRequest): Issue
     );
   }
   const { entry, ...issued } = issueCertificate(deps, tx, name, request);
-  const saved = save(tx, resource, { spec, certificates: [...kept, entry] });
+  const saved = save(tx, resource, { spec, grantedAtMs, certificates: [...kept, entry] });
   return { ...issued, user: recorded(tx, 'renew', saved) };
 }
 
@@ -173,7 +179,8 @@ function update(deps: ControlDeps, tx: WriteTx, request: UpdateUserRequest): Upd
     const message = `user ${spec.name} has no claims and no issuer: "shoal user trust" makes a rule`;
     throw new ShoalError('failed_precondition', message);
   }
-  recorded(tx, 'update', save(tx, resource, { ...user, spec, trust }));
+  const grantedAtMs = grantsAfter(user, spec, deps.clock.now());
+  recorded(tx, 'update', save(tx, resource, { ...user, spec, trust, grantedAtMs }));
   return { ended: changed?.ended ?? EndedLogins.NOT_REPORTED };
 }
 

@@ -16,7 +16,7 @@ export const inwardCalls: ReadonlySet<string> = new Set([
   ...['beginDeployment', 'reportDeployment', 'unfollowStack'],
   ...['createService', 'updateService', 'removeService', 'renewServiceLogin', 'switchOver'],
   ...['rebalanceService', 'checkSignatures', 'moveRoutes', 'renewRouteAuthority'],
-  ...['createNetwork', 'removeNetwork', 'muteAlerts'],
+  ...['createNetwork', 'removeNetwork', 'muteAlerts', 'addLogErasure'],
   ...['createSecret', 'updateSecret', 'removeSecret'],
   ...['createConfig', 'updateConfig', 'removeConfig'],
   ...['moveVolume', 'useVolume', 'abandonVolume', 'acceptDiscards'],

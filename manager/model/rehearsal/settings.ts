@@ -7,7 +7,7 @@ import type { ResourceLookup } from '#model/stored/stored-kind';
 const inwardSettings: readonly Setting[] = [
   ...[settings.allow, settings.requireSignature, settings.edgeConstraint, settings.trustedProxies],
   ...[settings.dashboardHost, settings.dashboardCertificate, settings.publicTraffic],
-  settings.defaultUserns,
+  ...[settings.defaultUserns, settings.logRetention],
 ];
 
 /** Throws `failed_precondition`. A setting may keep the value that production had, or lose it. */

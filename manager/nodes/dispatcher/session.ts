@@ -6,6 +6,7 @@
 import { StreamWaiter } from '#lib/rpc/stream-waiter';
 import { allowedBy } from '#model/host-access/policy';
 import { rulesLabelOf } from '#model/images/signatures';
+import { logPolicyOf } from '#model/logging/log-policy';
 import { isPrivateByDefault } from '#model/userns/mode';
 import type { Cluster, Node, SessionMessage, WeightedPeer } from '#proto/gen/swarm';
 import { SessionMessage as SessionMessageType } from '#proto/gen/swarm';
@@ -98,12 +99,13 @@ export function sessionMessage(
     rootCa,
     ...rules,
     isUsernsPrivate,
+    logPolicy: cluster && logPolicyOf(cluster),
   });
 }
 
 /** The parts of a session message that an agent acts on, which exclude the node's own status. */
 export function fingerprint(message: SessionMessage): string {
-  const { node, managers, rootCa, policy, signatures, isUsernsPrivate } = message;
+  const { node, managers, rootCa, policy, signatures, isUsernsPrivate, logPolicy } = message;
   const info = {
     spec: node?.spec,
     role: node?.role,
@@ -114,6 +116,7 @@ export function fingerprint(message: SessionMessage): string {
     policy,
     signatures,
     isUsernsPrivate,
+    logPolicy,
   };
   return JSON.stringify(info);
 }

@@ -1,7 +1,7 @@
 /** The flags of `logs` and `service logs`, and the stream that both print. */
 import type { Command } from 'commander';
 import { type CallOptions, chunksOf } from '#services/shared/client/api';
-import { readFrames, readLines } from '#services/shared/client/frames';
+import { readFrames } from '#services/shared/client/frames';
 import { parseTimestamp } from '#services/shared/parse/timestamp';
 import type { Context } from '../context.ts';
 
@@ -44,23 +44,19 @@ export function logQuery(flags: LogFlags, nowMs: number): NonNullable<CallOption
 
 const multiplexedType = 'application/vnd.docker.multiplexed-stream';
 
-/** Prints each line as `format` changes it. Without `format`, a part of a line shows at once. */
+/** A part of a line shows at once. */
 export async function printLogs(
   context: Context,
   path: string,
   query: NonNullable<CallOptions['query']>,
-  format?: (line: Uint8Array) => Promise<Uint8Array>,
 ): Promise<void> {
   const answer = await context.client().open('GET', path, { query });
-  const isTerminal = answer.headers['content-type'] !== multiplexedType;
-  if (isTerminal && format === undefined) {
+  if (answer.headers['content-type'] !== multiplexedType) {
     for await (const chunk of chunksOf(answer)) context.print(chunk);
     return;
   }
-  const read = isTerminal ? readLines : readFrames;
-  for await (const { isError, bytes } of read(chunksOf(answer))) {
-    const line = format === undefined ? bytes : await format(bytes);
-    if (isError) context.note(line);
-    else context.print(line);
+  for await (const { isError, bytes } of readFrames(chunksOf(answer))) {
+    if (isError) context.note(bytes);
+    else context.print(bytes);
   }
 }

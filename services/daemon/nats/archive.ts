@@ -13,6 +13,7 @@ import { readEvents } from './event-message.ts';
 import { flushMsMax, reconcilePeriodMs } from './limits.ts';
 import { Link, type Member } from './link.ts';
 import { readArchivedLog, readLoggedTasks } from './logs/read-log.ts';
+import { taskSubject } from './messages.ts';
 import { readStats } from './read-stats.ts';
 import { type NodeState, Senders, type SendersDeps, type SendersOptions } from './senders.ts';
 
@@ -84,6 +85,9 @@ export class NatsArchive implements Archive {
     readLoggedTasks(this.#broker(), ...query);
 
   readonly log: Archive['log'] = (...query) => readArchivedLog(this.#broker(), ...query);
+
+  readonly eraseLogs: Archive['eraseLogs'] = (selector) =>
+    this.#broker().purge('logs', taskSubject(selector));
 
   readonly stats: Archive['stats'] = (...query) => readStats(this.#broker(), ...query);
 

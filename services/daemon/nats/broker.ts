@@ -40,6 +40,8 @@ export interface Broker {
   append(kind: StreamKind, messages: readonly Message[], after: number): Promise<boolean>;
   last(kind: StreamKind, filter: string): Promise<StoredMessage | undefined>;
   subjects(kind: StreamKind, filter: string): Promise<readonly string[]>;
+  /** Deletes the messages. */
+  purge(kind: StreamKind, filter: string): Promise<void>;
   /** The sequence number of the last message, even if that has expired. */
   head(kind: StreamKind): Promise<number>;
   /** Yields the messages that exist now, page by page. */

@@ -30,16 +30,3 @@ export async function* readFrames(stream: AsyncIterable<Uint8Array>): AsyncGener
   }
   if (waiting.length > 0) throw new Error('the log stream ended in the middle of a frame');
 }
-
-/** Splits the output of a terminal, which has no frames, into lines. */
-export async function* readLines(stream: AsyncIterable<Uint8Array>): AsyncGenerator<LogPiece> {
-  let waiting: Buffer = Buffer.alloc(0);
-  for await (const chunk of stream) {
-    waiting = Buffer.concat([waiting, chunk]);
-    for (let end = waiting.indexOf('\n'); end >= 0; end = waiting.indexOf('\n')) {
-      yield { isError: false, bytes: waiting.subarray(0, end + 1) };
-      waiting = waiting.subarray(end + 1);
-    }
-  }
-  if (waiting.length > 0) yield { isError: false, bytes: waiting };
-}

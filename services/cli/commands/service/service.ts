@@ -23,6 +23,7 @@ export async function serviceCommand(context: Context, args: readonly string[]):
     adding(['rebalance'], async () => (await import('./rebalance.ts')).addRebalanceCommand),
     adding(['switchover'], async () => (await import('./switchover.ts')).addSwitchoverCommand),
     adding(['logs'], async () => (await import('./logs.ts')).addLogsCommand),
+    adding(['erase-logs'], async () => (await import('./erase-logs.ts')).addEraseLogsCommand),
     adding(
       ['exec', 'cp', 'top', 'stats'],
       async () => (await import('./inside.ts')).addInsideCommands,

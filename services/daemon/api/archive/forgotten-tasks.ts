@@ -6,7 +6,7 @@ import type { Backend } from '../backend.ts';
 import type { ApiRequest } from '../http/request.ts';
 import { forgottenTasksMax } from '../logs/limits.ts';
 import { listNodes } from '../routes/cluster/control.ts';
-import { rangeOf, requireArchive, selectorsFor } from './lookup.ts';
+import { rangeOf, requireArchive } from './lookup.ts';
 import type { ArchivedTask, LoggedTaskQuery, TaskSelector } from './types.ts';
 
 export interface ForgottenTasks {
@@ -27,6 +27,18 @@ function scopeOf({ archive }: Deps, request: ApiRequest): Scope {
   throw new ShoalError('invalid_argument', message);
 }
 
+async function newestOf(found: AsyncIterable<ArchivedTask>): Promise<ForgottenTasks> {
+  const tasks: ArchivedTask[] = [];
+  let count = 0;
+  for await (const task of found) {
+    tasks.push(task);
+    if (++count > forgottenTasksMax) tasks.shift();
+  }
+  if (count === tasks.length) return { tasks };
+  const shown = `only the last ${tasks.length} of ${count} archived tasks are shown`;
+  return { tasks, problem: `${shown}: choose others with --until` };
+}
+
 async function find(
   deps: Deps,
   request: ApiRequest,
@@ -35,19 +47,50 @@ async function find(
   liveNodes: ReadonlySet<string> = new Set(),
 ): Promise<ForgottenTasks> {
   const knownIds = new Set(known.map(({ id }) => id));
-  const tasks: ArchivedTask[] = [];
-  let count = 0;
   const query: LoggedTaskQuery = {
     ...rangeOf(request),
     isWanted: ({ ID, NodeID }) => !knownIds.has(ID) && !liveNodes.has(NodeID),
   };
-  for await (const task of requireArchive(deps).loggedTasks(selector, query, request.signal)) {
-    tasks.push(task);
-    if (++count > forgottenTasksMax) tasks.shift();
+  return newestOf(requireArchive(deps).loggedTasks(selector, query, request.signal));
+}
+
+export interface LogScope {
+  readonly serviceIds?: readonly string[];
+  readonly serviceName?: string;
+  readonly stack?: string;
+  readonly taskPrefix?: string;
+}
+
+/**
+ * The tasks, listed or not, that ran when their nodes may lack lines. With `archived=all`, all tasks.
+ * Without an archive, there are none.
+ */
+export async function forgottenInGaps(
+  deps: Deps,
+  request: ApiRequest,
+  { serviceIds = [], serviceName, stack, taskPrefix }: LogScope,
+  missingUntilMs: (task: Pick<ArchivedTask, 'NodeID' | 'ServiceID'>) => number,
+): Promise<ForgottenTasks> {
+  const scope = scopeOf(deps, request);
+  if (deps.archive === undefined || scope === '') return { tasks: [] };
+  const untilMsOf: typeof missingUntilMs = (task) =>
+    scope === 'all' ? Number.POSITIVE_INFINITY : missingUntilMs(task);
+  const range = rangeOf(request);
+  const isWanted: LoggedTaskQuery['isWanted'] = (task) => {
+    const { ID, Service, ServiceID } = task;
+    const isNamed = serviceIds.includes(ServiceID) || Service === serviceName;
+    const isOfStack = stack !== undefined && Service.startsWith(`${stack}_`);
+    const isTask = taskPrefix !== undefined && ID.startsWith(taskPrefix);
+    return (isNamed || isOfStack || isTask) && untilMsOf(task) > range.sinceMs;
+  };
+  async function* found(): AsyncGenerator<ArchivedTask> {
+    const query = { ...range, isWanted };
+    for await (const task of requireArchive(deps).loggedTasks({}, query, request.signal)) {
+      const isOfScope = (stack ?? task.Stack) === task.Stack || serviceIds.includes(task.ServiceID);
+      if (isOfScope && Date.parse(task.CreatedAt) <= untilMsOf(task)) yield task;
+    }
   }
-  if (count === tasks.length) return { tasks };
-  const shown = `only the last ${tasks.length} of ${count} archived tasks are shown`;
-  return { tasks, problem: `${shown}: choose others with --until` };
+  return newestOf(found()).catch(asProblem);
 }
 
 /** With `lost`, only the tasks of nodes that are down or were removed. */
@@ -80,26 +123,6 @@ export async function forgottenOfServices(
   if (tasks.length <= forgottenTasksMax) return { ...found.find((each) => each.problem), tasks };
   const problem = `only ${forgottenTasksMax} archived tasks are shown: narrow the time`;
   return { tasks: tasks.slice(-forgottenTasksMax), problem };
-}
-
-/** All tasks of a removed service, or one task. `wanted` is a name or a whole id. */
-export async function forgottenByName(
-  deps: Deps,
-  request: ApiRequest,
-  wanted: string,
-  known: readonly Task[],
-): Promise<ForgottenTasks> {
-  const scope = scopeOf(deps, request);
-  try {
-    for (const selector of scope === '' ? [] : selectorsFor(wanted)) {
-      const found = await find(deps, request, selector, known);
-      if (found.tasks.length > 0) return found;
-    }
-    return { tasks: [] };
-  } catch (error) {
-    if (scope === 'all' || known.length === 0) throw error;
-    return asProblem(error);
-  }
 }
 
 /** The logs that nodes have must be readable without NATS. */

@@ -34,7 +34,7 @@ export interface TimeRange {
 }
 
 export interface LoggedTaskQuery extends TimeRange {
-  isWanted(task: Pick<ArchivedTask, 'ID' | 'NodeID'>): boolean;
+  isWanted(task: Pick<ArchivedTask, 'ID' | 'NodeID' | 'ServiceID' | 'Service'>): boolean;
 }
 
 export interface ArchivedLogQuery extends TimeRange, Pick<LogSelection, 'stdout' | 'stderr'> {
@@ -76,6 +76,7 @@ export interface Archive {
     query: ArchivedLogQuery,
     signal: AbortSignal,
   ): AsyncIterable<readonly LogEntry[]>;
+  eraseLogs(selector: TaskSelector): Promise<void>;
   stats(selector: TaskSelector, range: TimeRange, signal: AbortSignal): AsyncIterable<StatsSample>;
   /** The audit records, or else the events of the cluster and of all nodes. */
   events(isAudit: boolean, range: TimeRange, signal: AbortSignal): AsyncIterable<ApiEvent>;

@@ -1,16 +1,18 @@
 /** The logs of tasks on any nodes, merged in the order of time. Follows a service or stack. */
 import { must } from '#lib/assert';
 import { isShoalError } from '#lib/errors';
-import type { Merge } from '#lib/merge/merge';
+import type { Merge, MergeSource } from '#lib/merge/merge';
 import type { Commit } from '#manager/state/store/types';
 import { stackOf } from '#model/access/roles';
 import { isTerminal, observedState } from '#model/base/task-state';
+import { lastTimeOf, runAfter } from '#model/logging/line-run';
 import { hasReadableLog } from '#model/logging/log-driver';
 import { createLogSelection, type LogSelection } from '#proto/gen/shoal';
 import { type Task, TaskState } from '#proto/gen/swarm';
 import type { ForgottenTasks } from '../archive/forgotten-tasks.ts';
 import type { ArchivedTask } from '../archive/types.ts';
-import { incompleteNote, namesOf, newEntryMerge } from './entries.ts';
+import { incompleteNote, namesOf, newEntryMerge, noTask } from './entries.ts';
+import { clusterLogLimits, searchLogLimits } from './limits.ts';
 import { NodeLogs, type NodeLogsDeps } from './node-logs.ts';
 import type { LogEntry, LogTask } from './types.ts';
 
@@ -20,6 +22,8 @@ export interface ClusterLogQuery {
   readonly tail: number | undefined;
   /** Leaves out the tasks that have ended before the request. */
   readonly skipsEnded?: boolean;
+  /** Whether the logs of earlier tasks are read, too. */
+  readonly hasEarlier?: boolean;
   /** The service whose new tasks are followed; undefined if there is none. */
   readonly serviceId: string | undefined;
   /** The stack whose new tasks are followed, also those of new services. */
@@ -42,7 +46,7 @@ function logTaskOf({ ID, NodeID, ServiceID }: ArchivedTask): LogTask {
 }
 
 export class ClusterLogs {
-  readonly #query: ClusterLogQuery;
+  readonly query: ClusterLogQuery;
   readonly #deps: NodeLogsDeps;
   readonly #merge: Merge<LogEntry>;
   readonly #nodes = new Map<string, NodeLogs>();
@@ -50,23 +54,47 @@ export class ClusterLogs {
   /** Commits before the first tasks are known. */
   #early: Commit[] | undefined = [];
   #isClosed = false;
+  /** The time of the last line of each task that may come from its node and from NATS. */
+  readonly #shownUpTo = new Map<string, string>();
 
   constructor(query: ClusterLogQuery, deps: NodeLogsDeps) {
-    this.#query = query;
+    this.query = query;
     this.#deps = deps;
-    this.#merge = newEntryMerge(deps.clock);
+    const isLong = query.hasEarlier === true || query.selection.search !== undefined;
+    this.#merge = newEntryMerge(deps.clock, isLong ? searchLogLimits : clusterLogLimits);
   }
 
-  /** Call once, with the tasks that exist and those to read from the archive. */
-  start(tasks: readonly Task[], forgotten: ForgottenTasks = { tasks: [] }): void {
-    if (this.#query.skipsEnded === true) {
+  /** Call once, with the tasks that exist. More sources can be added until `entries` is called. */
+  start(tasks: readonly Task[]): void {
+    if (this.query.skipsEnded === true) {
       for (const task of tasks) if (isTerminal(observedState(task))) this.#known.add(task.id);
-    } else this.#addForgotten(forgotten, tasks.find(hasStarted));
-    for (const task of tasks) this.#add(task, this.#query.tail);
+    }
+    for (const task of tasks) this.#add(task, this.query.tail);
     const early = this.#early ?? [];
     this.#early = undefined;
-    if ((this.#query.serviceId ?? this.#query.stack) === undefined) this.#close(false);
+    if ((this.query.serviceId ?? this.query.stack) === undefined) this.#close(false);
     for (const commit of early) this.apply(commit);
+  }
+
+  addSource(source: MergeSource<LogEntry>): void {
+    this.#merge.add(source);
+  }
+
+  /** Adds tasks to read from the archive. `known` is a task to which a note can belong. */
+  addForgotten({ tasks, problem }: ForgottenTasks, known: readonly Task[] = []): void {
+    if (this.query.skipsEnded === true) return;
+    for (const task of tasks) {
+      this.#shownUpTo.set(task.ID, '');
+      this.#merge.add(({ signal }) => this.#readForgotten(task, signal));
+    }
+    const [first] = tasks;
+    const ofNodes = known.find(hasStarted) ?? (this.query.hasEarlier ? noTask : undefined);
+    const subject = first === undefined ? ofNodes : logTaskOf(first);
+    if (problem === undefined || subject === undefined) return;
+    const note = incompleteNote(subject, problem, this.#deps.clock.now());
+    this.#merge.add(async function* () {
+      yield [{ ...note, attributes: first === undefined ? {} : namesOf(first) }];
+    });
   }
 
   /** Call with every change of the cluster's state if there is something to follow. */
@@ -75,7 +103,7 @@ export class ClusterLogs {
       this.#early.push(commit);
       return;
     }
-    const { serviceId } = this.#query;
+    const { serviceId } = this.query;
     for (const { table, kind, object } of commit.changes) {
       if (table === 'service' && kind === 'remove' && object.id === serviceId) this.#close(true);
       if (table !== 'task' || !this.#follows(object)) continue;
@@ -85,12 +113,25 @@ export class ClusterLogs {
     }
   }
 
-  entries(signal: AbortSignal): AsyncIterable<readonly LogEntry[]> {
-    return this.#merge.batches(signal);
+  async *entries(signal: AbortSignal): AsyncGenerator<readonly LogEntry[]> {
+    for await (const entries of this.#merge.batches(signal)) {
+      const shown = entries.flatMap((entry) => this.#unseenPartOf(entry) ?? []);
+      if (shown.length > 0) yield shown;
+    }
+  }
+
+  /** An entry without data only reports the progress of a search. */
+  #unseenPartOf(entry: LogEntry): LogEntry | undefined {
+    if (entry.data.length === 0) return undefined;
+    const upTo = entry.isNote ? undefined : this.#shownUpTo.get(entry.task.id);
+    if (upTo === undefined) return entry;
+    const rest = runAfter(entry, upTo);
+    if (rest !== undefined) this.#shownUpTo.set(entry.task.id, lastTimeOf(rest));
+    return rest;
   }
 
   #follows({ serviceId, serviceAnnotations }: Task): boolean {
-    const query = this.#query;
+    const query = this.query;
     return serviceId === query.serviceId || stackOf(serviceAnnotations) === query.stack;
   }
 
@@ -101,25 +142,11 @@ export class ClusterLogs {
     const known = this.#nodes.get(nodeId);
     const logTask = { id, nodeId, serviceId };
     const node =
-      known ?? new NodeLogs(logTask, createLogSelection(this.#query.selection), this.#deps);
+      known ?? new NodeLogs(logTask, createLogSelection(this.query.selection), this.#deps);
     node.add(logTask, tail);
     if (known !== undefined) return;
     this.#nodes.set(nodeId, node);
     this.#merge.add((control) => node.read(control));
-  }
-
-  #addForgotten({ tasks, problem }: ForgottenTasks, known: LogTask | undefined): void {
-    for (const task of tasks) {
-      this.#known.add(task.ID);
-      this.#merge.add(({ signal }) => this.#readForgotten(task, signal));
-    }
-    const [first] = tasks;
-    const subject = first === undefined ? known : logTaskOf(first);
-    if (problem === undefined || subject === undefined) return;
-    const note = incompleteNote(subject, problem, this.#deps.clock.now());
-    this.#merge.add(async function* () {
-      yield [{ ...note, attributes: first === undefined ? {} : namesOf(first) }];
-    });
   }
 
   async *#readForgotten(
@@ -127,7 +154,7 @@ export class ClusterLogs {
     signal: AbortSignal,
   ): AsyncGenerator<readonly LogEntry[]> {
     const archive = must(this.#deps.archive, 'the archive has named the task');
-    const { selection, tail } = this.#query;
+    const { selection, tail } = this.query;
     const query = { ...createLogSelection(selection), tail, after: '' };
     try {
       yield* archive.log(logTaskOf(task), query, signal);

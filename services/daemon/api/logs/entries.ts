@@ -2,6 +2,7 @@
 import type { Clock } from '#lib/clock';
 import { Merge, type MergeLimits } from '#lib/merge/merge';
 import { runBytes, splitRun } from '#model/logging/line-run';
+import { LogLineKind, type TaskLogLine } from '#proto/gen/shoal';
 import type { ArchivedTask } from '../archive/types.ts';
 import { clusterLogLimits } from './limits.ts';
 import type { LogEntry, LogTask } from './types.ts';
@@ -19,20 +20,50 @@ export function newEntryMerge(
   return new Merge<LogEntry>(limits, entryTraits, { clock });
 }
 
-/** In Docker's words, which scripts look for. */
-export function incompleteNote(task: LogTask, reason: string, nowMs: number): LogEntry {
-  const text =
-    'warning: incomplete log stream. some logs could not be retrieved for the following reasons: ';
+export function entryOf(
+  line: TaskLogLine,
+  origin: Pick<LogEntry, 'task' | 'attributes'>,
+): LogEntry {
+  const { kind, time, data } = line;
+  // The count decides how much memory the rendered lines get, so it must be possible.
+  const moreLines = Math.min(line.moreLines, data.length);
+  const stream = kind === LogLineKind.LOG_STDERR ? 'stderr' : 'stdout';
+  return { task: origin.task, stream, time, data, moreLines, attributes: origin.attributes };
+}
+
+function note(task: LogTask, text: string, nowMs: number): LogEntry {
   const time = `${new Date(nowMs).toISOString().slice(0, -1)}000000Z`;
-  const data = Buffer.from(`${text}${reason}\n`);
+  const data = Buffer.from(`warning: ${text}\n`);
   return { task, stream: 'stderr', time, data, moreLines: 0, attributes: {}, isNote: true };
 }
 
+/** In Docker's words, which scripts look for. */
+export function incompleteNote(task: LogTask, reason: string, nowMs: number): LogEntry {
+  const text = 'incomplete log stream. some logs could not be retrieved for the following reasons';
+  return note(task, `${text}: ${reason}`, nowMs);
+}
+
+export const noTask: LogTask = { id: '', nodeId: '', serviceId: '' };
+
+/** Only for clients that have asked for earlier tasks, because it belongs to no task. */
+export function coverageNote(what: string, nowMs: number, condition = ''): LogEntry {
+  return note(noTask, `not covered${condition}: ${what}`, nowMs);
+}
+
+const serviceNameDetail = 'com.docker.swarm.service.name';
+
 /** Details for clients, which cannot look up the names of removed objects. */
-export function namesOf({ Service, Slot, Node }: ArchivedTask): LogEntry['attributes'] {
+export function namesOf(
+  task: Pick<ArchivedTask, 'Service' | 'Slot' | 'Node'>,
+): LogEntry['attributes'] {
   return {
-    'com.docker.swarm.service.name': Service,
-    'com.docker.swarm.task.slot': String(Slot),
-    'com.docker.swarm.node.name': Node,
+    [serviceNameDetail]: task.Service,
+    'com.docker.swarm.task.slot': String(task.Slot),
+    'com.docker.swarm.node.name': task.Node,
   };
+}
+
+/** Empty unless the entry has the details of `namesOf`. */
+export function serviceNameOf({ attributes }: LogEntry): string {
+  return attributes[serviceNameDetail] ?? '';
 }

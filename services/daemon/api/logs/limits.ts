@@ -1,5 +1,6 @@
 /** Limits of the logs that this manager collects from nodes. */
 import type { MergeLimits } from '#lib/merge/merge';
+import { searchSilenceMsMax } from '#model/logging/search';
 
 export const clusterLogLimits: MergeLimits = {
   /** Docker's client shows nothing meanwhile. Nodes answer within milliseconds. */
@@ -9,6 +10,16 @@ export const clusterLogLimits: MergeLimits = {
   bytesMax: 8 * 1024 * 1024,
   batchBytesMax: 256 * 1024,
 };
+
+/** A search may be silent for long, and its matches must still come in order. */
+export const searchLogLimits: MergeLimits = { ...clusterLogLimits, pastMs: searchSilenceMsMax };
+
+/** Nodes that are asked at once which logs they keep. */
+export const surveyedNodesMax = 100;
+/** A node lists some directories for that. To find a task by its id, it reads the short logs. */
+export const surveyDeadlineMs = 20_000;
+/** Enough to delete thousands of files. */
+export const eraseDeadlineMs = 60_000;
 
 /** A node gathers the lines of its proxy for up to 250 ms before it stores them. */
 export const routeLogLimits: MergeLimits = { ...clusterLogLimits, liveMs: 350 };

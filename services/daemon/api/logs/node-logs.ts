@@ -9,7 +9,9 @@ import type { MergeControl } from '#lib/merge/merge';
 import type { Random } from '#lib/random';
 import type { Client, Sender } from '#lib/rpc/types';
 import { ignoreRejection, Wakeup } from '#lib/signal';
+import { searchLimit } from '#lib/text/find-lines';
 import { lastTimeOf } from '#model/logging/line-run';
+import type { Search } from '#model/logging/search';
 import {
   type AgentService,
   createReadLogsRequest,
@@ -20,8 +22,9 @@ import {
   type TaskLogLine,
 } from '#proto/gen/shoal';
 import type { Archive } from '../archive/types.ts';
-import { incompleteNote, newEntryMerge } from './entries.ts';
+import { entryOf, incompleteNote, newEntryMerge } from './entries.ts';
 import { reopenCapMs, reopenFirstMs, tasksPerRequestMax } from './limits.ts';
+import { searcherOf, tailWithout } from './shown-archive.ts';
 import type { LogEntry, LogTask } from './types.ts';
 
 export interface NodeLogsDeps {
@@ -29,6 +32,8 @@ export interface NodeLogsDeps {
   readonly random: Random;
   readonly archive?: Pick<Archive, 'log'> | undefined;
   agentOf(nodeId: string): Pick<Client<typeof AgentService>, 'readLogs'>;
+  /** Returns the search if this manager has to do it, because the node cannot. */
+  searchFor?(nodeId: string): Search | undefined;
 }
 
 interface Progress {
@@ -38,6 +43,7 @@ interface Progress {
   after: string;
   isCaughtUp: boolean;
   attributes: LogEntry['attributes'];
+  readonly select: ReturnType<typeof searcherOf>;
 }
 
 export class NodeLogs {
@@ -46,6 +52,7 @@ export class NodeLogs {
   /** By task id. */
   readonly #tasks = new Map<string, Progress>();
   readonly #first: LogTask;
+  readonly #search: Search | undefined;
   readonly #changed = new Wakeup();
   /** Tasks that the open stream does not know. */
   #added: Progress[] = [];
@@ -54,12 +61,15 @@ export class NodeLogs {
 
   constructor(first: LogTask, selection: LogSelection, deps: NodeLogsDeps) {
     this.#first = first;
-    this.#selection = { ...selection, acceptsRuns: true };
+    this.#search = deps.searchFor?.(first.nodeId);
+    const search = this.#search === undefined ? selection.search : undefined;
+    this.#selection = { ...selection, search, acceptsRuns: true };
     this.#deps = deps;
   }
 
   add(task: LogTask, tail: number | undefined): void {
-    const progress = { task, tail, after: '', isCaughtUp: false, attributes: {} };
+    const start = { tail: tailWithout(this.#search, tail), after: '', isCaughtUp: false };
+    const progress = { task, ...start, attributes: {}, select: searcherOf(this.#search) };
     this.#tasks.set(task.id, progress);
     this.#added.push(progress);
     this.#changed.signal();
@@ -98,6 +108,11 @@ export class NodeLogs {
       } catch (error) {
         if (signal.aborted) return;
         if (!isShoalError(error)) throw error;
+        // Another attempt would get another budget.
+        if (error.details.limit === searchLimit.limit) {
+          yield [incompleteNote(this.#first, error.message, clock.now())];
+          return;
+        }
         if (!hasAnswered && !isReported) {
           isReported = true;
           yield* this.#standIn(error.message, signal);
@@ -170,7 +185,13 @@ export class NodeLogs {
     ignoreRejection(this.#send(call, sent, ended.signal));
     try {
       for await (const { lines } of call.responses) {
-        const entries = lines.flatMap((line) => this.#entriesOf(line, sent[line.task]));
+        const entries: LogEntry[] = [];
+        for (const line of lines) {
+          const progress = sent[line.task];
+          if (progress === undefined) continue;
+          const found = this.#entriesOf(line, progress);
+          entries.push(...(this.#search === undefined ? found : await progress.select(found)));
+        }
         if (sent.every(({ isCaughtUp }) => isCaughtUp)) setLive();
         yield entries;
       }
@@ -197,21 +218,15 @@ export class NodeLogs {
     }
   }
 
-  #entriesOf(line: TaskLogLine, progress: Progress | undefined): readonly LogEntry[] {
-    if (progress === undefined) return [];
-    const { kind, time, data, attributes } = line;
-    // The count decides how much memory the rendered lines get, so it must be possible.
-    const moreLines = Math.min(line.moreLines, data.length);
-    progress.after = lastTimeOf(line);
-    progress.tail = undefined;
+  #entriesOf(line: TaskLogLine, progress: Progress): readonly LogEntry[] {
+    const { kind, attributes } = line;
     if (Object.keys(attributes).length > 0) progress.attributes = attributes;
-    if (kind === LogLineKind.LOG_CAUGHT_UP) {
-      progress.isCaughtUp = true;
-      return [];
+    if (kind !== LogLineKind.LOG_PROGRESS) {
+      progress.after = lastTimeOf(line);
+      progress.tail = undefined;
     }
-    const stream = kind === LogLineKind.LOG_STDERR ? 'stderr' : 'stdout';
-    return [
-      { task: progress.task, stream, time, data, moreLines, attributes: progress.attributes },
-    ];
+    if (kind !== LogLineKind.LOG_CAUGHT_UP) return [entryOf(line, progress)];
+    progress.isCaughtUp = true;
+    return [];
   }
 }

@@ -1,6 +1,7 @@
 /** Writes lines of logs as the stock client expects them. */
 import { countSpentBuffer } from '#lib/memory/collector';
 import { nextTurn } from '#lib/slices';
+import { noteDetail } from '#model/logging/answers';
 import { endOfLine, type LineRun, splitRun, timeOfLine } from '#model/logging/line-run';
 import { headerBytes, type StreamName, writeFrameHead } from '../http/frames.ts';
 import type { LogEntry } from './types.ts';
@@ -10,6 +11,8 @@ export interface LogFormat {
   readonly isFramed: boolean;
   readonly hasTimestamps: boolean;
   readonly hasDetails: boolean;
+  /** Whether the details tell the manager's notes from the lines of tasks. */
+  readonly marksNotes?: boolean;
 }
 
 /** Escapes a text as Go does for a query, because clients split at commas and equals signs. */
@@ -136,5 +139,7 @@ export async function* renderEntries(
   batches: AsyncIterable<readonly LogEntry[]>,
   format: LogFormat,
 ): AsyncGenerator<Uint8Array> {
-  for await (const entries of batches) yield* renderRuns(entries, format, detailsOf);
+  const detailsFor = (entry: LogEntry): string =>
+    detailsOf(entry) + (entry.isNote && format.marksNotes ? `,${noteDetail}=1` : '');
+  for await (const entries of batches) yield* renderRuns(entries, format, detailsFor);
 }

@@ -11,6 +11,7 @@ import { buildRoutes } from './build/build.ts';
 import { alertRoutes } from './cluster/alerts.ts';
 import { deploymentRoutes } from './cluster/deployments.ts';
 import { edgeRoutes } from './cluster/edge.ts';
+import { eraseLogRoutes } from './cluster/erase-logs.ts';
 import { insideTaskRoutes } from './cluster/inside-tasks.ts';
 import { logRoutes } from './cluster/logs.ts';
 import { mountRoutes } from './cluster/mounts.ts';
@@ -91,6 +92,7 @@ export const routeTable: Routes = withAudit([
   ...usageRoutes,
   ...portForwardRoutes,
   ...logRoutes,
+  ...eraseLogRoutes,
   ...archiveRoutes,
   ...clusterVolumeRoutes,
   ...mountRoutes,

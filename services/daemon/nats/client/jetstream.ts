@@ -122,6 +122,11 @@ export class JetStreamBroker implements Broker {
     return Object.keys(info?.state.subjects ?? {}).map((subject) => subject.slice(prefix.length));
   }
 
+  async purge(kind: StreamKind, filter: string): Promise<void> {
+    const query = { filter: this.#prefix(kind) + filter };
+    await this.#ask(this.#deps.manager.streams.purge(this.#name(kind), query), StreamNotFound);
+  }
+
   async head(kind: StreamKind): Promise<number> {
     const info = await this.#ask(this.#deps.manager.streams.info(this.#name(kind)));
     return info?.state.last_seq ?? 0;

@@ -31,8 +31,8 @@ export async function* readLoggedTasks(
 ): AsyncGenerator<ArchivedTask> {
   const filter = taskSubject(selector);
   const subjects = (await broker.subjects('logs', filter)).filter((subject) => {
-    const [NodeID = '', , , ID = ''] = subject.split('.');
-    return isWanted({ NodeID, ID });
+    const [NodeID = '', Service = '', ServiceID = '', ID = ''] = subject.split('.');
+    return isWanted({ NodeID, Service, ServiceID, ID });
   });
   const pages =
     subjects.length <= singleReadsMax

@@ -70,6 +70,11 @@ export class MemoryServer {
       last: (kind, filter) => ask(() => this.messages(kind, filter).at(-1)),
       subjects: (kind, filter) =>
         ask(() => [...new Set(this.messages(kind, filter).map(({ subject }) => subject))]),
+      purge: (kind, filter) =>
+        ask(() => {
+          const purged = new Set(this.messages(kind, filter));
+          this.#kept = this.#kept.filter((kept) => !purged.has(kept));
+        }),
       head: (kind) => ask(() => this.#heads.get(kind) ?? 0),
       read: (kind, filter, start) => this.#read(this.messages(kind, filter), start, broker),
       publish: (kind, message, after) =>

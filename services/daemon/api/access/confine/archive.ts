@@ -1,12 +1,13 @@
 /** The archive knows services that the managers have forgotten, so it needs a filter of its own. */
-import { coversStack } from '#model/access/roles';
 import type { Archive, ArchivedTask } from '../../archive/types.ts';
 import type { Scope } from './scope.ts';
 
 export function confinedArchive(archive: Archive, scope: Scope): Partial<Archive> {
-  const sees = ({ ServiceID, Stack }: ArchivedTask): boolean => {
+  const sees = ({ ServiceID, Stack, CreatedAt }: ArchivedTask): boolean => {
     const service = scope.view.service.get(ServiceID);
-    return service === undefined ? coversStack(scope.user, Stack) : scope.owns(service);
+    return service === undefined
+      ? scope.hadStack(Stack, Date.parse(CreatedAt))
+      : scope.owns(service);
   };
   return {
     async *loggedTasks(...query) {

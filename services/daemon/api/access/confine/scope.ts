@@ -3,7 +3,9 @@ import { ShoalError, unlessMissing } from '#lib/errors';
 import type { CallOptions } from '#lib/rpc/types';
 import { mapInBatches } from '#lib/slices';
 import type { ReadTx } from '#manager/state/store/types';
+import { grantedSinceMs } from '#model/access/grants';
 import { coversStack, sharedNames, stackLabel, stackOf, stackOfName } from '#model/access/roles';
+import { msOfTimestamp } from '#model/base/time';
 import { aboutField } from '#model/base/validate';
 import { isPredefined, predefinedLabel } from '#model/network/network';
 import { isOneOff, sourceServiceId } from '#model/service/one-off';
@@ -102,8 +104,14 @@ export class Scope {
   readonly seesTask = (task: Task): boolean => {
     if (this.isWholeSwarm) return true;
     const service = this.view.service.get(sourceServiceId(task));
-    return this.owns(service ?? { spec: { annotations: task.serviceAnnotations } });
+    if (service !== undefined) return this.owns(service);
+    return this.hadStack(stackOf(task.serviceAnnotations), msOfTimestamp(task.meta?.createdAt));
   };
+
+  /** For what a removed service has left behind: its stack's name may have been another team's. */
+  hadStack(stack: string, timeMs: number): boolean {
+    return timeMs >= grantedSinceMs(this.view, this.user, stack);
+  }
 
   /** Throws `not_found` unless the service is in the user's stacks. */
   async service(serviceId: string, options?: CallOptions): Promise<Service> {

@@ -1,17 +1,17 @@
 /** The logs of a service, a task or a stack: the output of tasks on any nodes. */
 
-import { isShoalError, ShoalError } from '#lib/errors';
+import { invalid, isShoalError, ShoalError } from '#lib/errors';
 import type { LogQuery } from '#machine/runtime/types';
 import { stackLabel } from '#model/access/roles';
+import { msOfTimestamp } from '#model/base/time';
+import { supports } from '#model/levels/nodes';
+import { searchedHeader } from '#model/logging/answers';
 import { hasReadableLog, unreadableLogText } from '#model/logging/log-driver';
+import { Search } from '#model/logging/search';
 import { maskOfTask } from '#model/secrets/mask';
-import type { LogSelection } from '#proto/gen/shoal';
+import type { LogSearch, LogSelection } from '#proto/gen/shoal';
 import { ListServicesRequestFilters, type Task } from '#proto/gen/swarm';
-import {
-  forgottenByName,
-  forgottenOfService,
-  forgottenOfServices,
-} from '../../archive/forgotten-tasks.ts';
+import { forgottenOfService, forgottenOfServices } from '../../archive/forgotten-tasks.ts';
 import type { Backend } from '../../backend.ts';
 import { type Answer, stream } from '../../http/answer.ts';
 import { multiplexedType, rawType } from '../../http/frames.ts';
@@ -19,10 +19,12 @@ import type { ApiRequest } from '../../http/request.ts';
 import { type ClusterLogQuery, ClusterLogs, keepsLog } from '../../logs/cluster-logs.ts';
 import { maskedOutput } from '../../logs/masked-output.ts';
 import { renderEntries } from '../../logs/render.ts';
+import { shownArchive } from '../../logs/shown-archive.ts';
 import { logQueryOf } from '../container/logs.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { signalUntil } from '../signal-until.ts';
 import { callOptions, listTasks, localView } from './control.ts';
+import { type EarlierScope, findEarlierLogs } from './earlier-logs.ts';
 import { resolveService, resolveTask } from './resolve.ts';
 
 /** Time for the last lines before `until` to come from their nodes. */
@@ -44,9 +46,13 @@ export function selectionOf(lines: LogQuery): Partial<LogSelection> {
   };
 }
 
-function queryOf(lines: LogQuery, serviceId: string | undefined): ClusterLogQuery {
-  const { follow, tail } = lines;
-  return { selection: selectionOf(lines), tail, serviceId: follow ? serviceId : undefined };
+function searchOf(request: ApiRequest): LogSearch | undefined {
+  const text = request.text('grep');
+  if (text === '') return undefined;
+  const contextLines = request.integer('context') ?? 0;
+  if (contextLines < 0) throw invalid('the number of lines of context cannot be negative');
+  const [isRegexp, ignoresCase] = [request.flag('regexp'), request.flag('ignore-case')];
+  return { text, isRegexp, ignoresCase, contextLines };
 }
 
 /** Aborts when the client leaves, or when a followed log has reached `until`. */
@@ -59,14 +65,34 @@ export function endOfLogs(
   return signalUntil(clock, endMs, request.signal);
 }
 
+/** `followed` says whose new tasks are added if the client follows the logs. */
 function openLogs(
-  { backend, clock, random }: RouteDeps,
+  deps: RouteDeps,
   request: ApiRequest,
-  query: ClusterLogQuery,
+  followed: Partial<Pick<ClusterLogQuery, 'serviceId' | 'stack'>> = {},
+  wantsEarlier = request.flag('earlier'),
 ): ClusterLogs {
-  const { archive } = backend;
-  const wanted = { ...query, skipsEnded: request.flag('running') };
-  return new ClusterLogs(wanted, { clock, random, archive, agentOf: (id) => backend.agentOf(id) });
+  const { backend, clock, random } = deps;
+  const lines = linesOf(deps, request);
+  const pattern = searchOf(request);
+  const search = pattern && new Search(pattern, clock);
+  if (search !== undefined) request.answerHeaders.set(searchedHeader, 'true');
+  const skipsEnded = request.flag('running');
+  const query: ClusterLogQuery = {
+    selection: { ...selectionOf(lines), search: pattern },
+    ...{ tail: lines.tail, skipsEnded, serviceId: undefined, ...(lines.follow && followed) },
+    hasEarlier: wantsEarlier && !skipsEnded && lines.tail !== 0,
+  };
+  const view = () => localView(backend.swarm);
+  const erasures = backend.archive && view()?.cluster.all()[0]?.logErasures;
+  const logs = new ClusterLogs(query, {
+    ...{ clock, random, agentOf: (id) => backend.agentOf(id) },
+    archive: backend.archive && shownArchive(backend.archive, search, erasures ?? []),
+    searchFor: (id) =>
+      search && (supports(view()?.node.get(id), 'logHistory') ? undefined : search),
+  });
+  if ((query.serviceId ?? query.stack) !== undefined) watchCommits(backend, request, logs);
+  return logs;
 }
 
 function noLog(): ShoalError {
@@ -81,6 +107,7 @@ function answer(deps: RouteDeps, request: ApiRequest, logs: ClusterLogs, isTty: 
     isFramed,
     hasTimestamps: request.flag('timestamps'),
     hasDetails: request.flag('details'),
+    marksNotes: request.flag('frames') || request.flag('earlier'),
   };
   return stream(renderEntries(logs.entries(signal), format), isFramed ? multiplexedType : rawType);
 }
@@ -96,18 +123,37 @@ export function watchCommits(
   if (signal.aborted) unwatch();
 }
 
+/** Adds the earlier tasks. Returns whether there may be any. */
+async function addEarlier(
+  deps: RouteDeps,
+  request: ApiRequest,
+  logs: ClusterLogs,
+  ...scopes: readonly EarlierScope[]
+): Promise<boolean> {
+  for (const scope of scopes) {
+    const earlier = await findEarlierLogs(deps, request, scope, logs.query);
+    if (!earlier.exists && scope !== scopes.at(-1)) continue;
+    earlier.addTo(logs);
+    return earlier.exists || !earlier.isComplete;
+  }
+  return false;
+}
+
 async function serviceLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const { backend } = deps;
   const control = backend.swarm.control();
   const service = await resolveService(control, request, request.param('id'));
-  const query = queryOf(linesOf(deps, request), service.id);
-  const logs = openLogs(deps, request, query);
-  if (query.serviceId !== undefined) watchCommits(backend, request, logs);
-  const tasks = await listTasks(control, request, { serviceIds: [service.id] });
-  const spec = service.spec?.task;
+  const logs = openLogs(deps, request, { serviceId: service.id });
+  const serviceIds = [service.id];
+  const listed = await listTasks(control, request, { serviceIds });
+  const { task: spec, annotations } = service.spec ?? {};
   const { name, options } = spec?.logDriver ?? {};
-  if (!hasReadableLog(name, options) && !tasks.some(keepsLog)) throw noLog();
-  logs.start(tasks, await forgottenOfService(backend, request, service.id, tasks));
+  if (!hasReadableLog(name, options) && !listed.some(keepsLog)) throw noLog();
+  const serviceName = annotations?.name ?? '';
+  logs.start(listed);
+  if (logs.query.hasEarlier)
+    await addEarlier(deps, request, logs, { listed, serviceIds, serviceName });
+  else logs.addForgotten(await forgottenOfService(backend, request, service.id, listed), listed);
   return answer(deps, request, logs, spec?.container?.tty === true);
 }
 
@@ -116,55 +162,80 @@ async function stackLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> 
   const { backend } = deps;
   const control = backend.swarm.control();
   const stack = request.param('name');
-  const lines = linesOf(deps, request);
-  const query = { ...queryOf(lines, undefined), stack: lines.follow ? stack : undefined };
-  const logs = openLogs(deps, request, query);
-  if (lines.follow) watchCommits(backend, request, logs);
+  const logs = openLogs(deps, request, { stack });
   const filters = ListServicesRequestFilters.create({ labels: { [stackLabel]: stack } });
   const { services } = await control.listServices({ filters }, callOptions(request));
-  if (services.length === 0) throw new ShoalError('not_found', `nothing found in stack: ${stack}`);
   const serviceIds = services.map(({ id }) => id);
-  const tasks = await listTasks(control, request, { serviceIds });
-  if (tasks.length > 0 && !tasks.some(keepsLog)) throw noLog();
-  logs.start(tasks, await forgottenOfServices(backend, request, serviceIds, tasks));
+  const listed = services.length === 0 ? [] : await listTasks(control, request, { serviceIds });
+  if (listed.length > 0 && !listed.some(keepsLog)) throw noLog();
+  logs.start(listed);
+  const { hasEarlier } = logs.query;
+  const mayExist =
+    hasEarlier && (await addEarlier(deps, request, logs, { listed, serviceIds, stack }));
+  if (services.length === 0 && !mayExist) {
+    throw new ShoalError('not_found', `nothing found in stack: ${stack}`);
+  }
+  if (!hasEarlier) {
+    logs.addForgotten(await forgottenOfServices(backend, request, serviceIds, listed), listed);
+  }
   return answer(deps, request, logs, false);
 }
 
+/** As long as the ids that `service logs` shows, or longer. */
+const taskIdPattern = /^[a-z0-9]{12,25}$/;
+
 /**
- * The logs of a service that was removed in the last minutes or is in the archive, by its name or id.
- * Docker's client does not ask for them: it looks for the service first.
+ * The logs of a removed service or task, by its name or id. Docker's client does not ask for them: it
+ * looks for the service first. Shoal's client always sends `archived`, and gets all that is kept.
  */
 async function removedServiceLogs(
   deps: RouteDeps,
   request: ApiRequest,
   notFound: ShoalError,
 ): Promise<Answer> {
-  const { backend } = deps;
   const wanted = request.param('id');
-  const control = backend.swarm.control();
+  const control = deps.backend.swarm.control();
   const listings = [false, true].map((removed) => listTasks(control, request, { removed }));
-  const tasks = (await Promise.all(listings))
+  const listed = (await Promise.all(listings))
     .flat()
     .filter((task) => [task.serviceId, task.serviceAnnotations?.name].includes(wanted));
-  const forgotten = await forgottenByName(backend, request, wanted, tasks);
-  if (tasks.length + forgotten.tasks.length === 0) throw notFound;
-  const query = queryOf(linesOf(deps, request), undefined);
-  const logs = openLogs(deps, request, query);
-  logs.start(tasks, forgotten);
-  const isTty = tasks[0]?.spec?.container?.tty ?? forgotten.tasks[0]?.TTY;
-  return answer(deps, request, logs, isTty === true);
+  const logs = openLogs(
+    deps,
+    request,
+    {},
+    request.flag('earlier') || request.text('archived') !== '',
+  );
+  const scopes: EarlierScope[] = [{ listed, serviceName: wanted, serviceIds: [wanted] }];
+  if (taskIdPattern.test(wanted)) scopes.push({ listed, taskPrefix: wanted });
+  logs.start(listed);
+  const mayExist = logs.query.hasEarlier && (await addEarlier(deps, request, logs, ...scopes));
+  if (listed.length === 0 && !mayExist) throw notFound;
+  return answer(deps, request, logs, listed[0]?.spec?.container?.tty === true);
 }
 
-function logsOf(deps: RouteDeps, request: ApiRequest, task: Task): ClusterLogs {
+function logsOf(
+  deps: RouteDeps,
+  request: ApiRequest,
+  task: Task,
+  wantsEarlier = false,
+): ClusterLogs {
   if (!keepsLog(task)) throw noLog();
-  const logs = openLogs(deps, request, queryOf(linesOf(deps, request), undefined));
+  const logs = openLogs(deps, request, {}, wantsEarlier);
   logs.start([task]);
   return logs;
 }
 
 async function taskLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const task = await resolveTask(deps.backend.swarm.control(), request, request.param('id'));
-  return answer(deps, request, logsOf(deps, request, task), task.spec?.container?.tty === true);
+  const logs = logsOf(deps, request, task, request.flag('earlier'));
+  const scope = {
+    listed: [task],
+    taskPrefix: task.id,
+    startMs: msOfTimestamp(task.meta?.createdAt),
+  };
+  if (logs.query.hasEarlier)
+    await addEarlier(deps, request, logs, { ...scope, nodeId: task.nodeId });
+  return answer(deps, request, logs, task.spec?.container?.tty === true);
 }
 
 /** A mask confirms a guess, so it is only for users who can read the secrets inside the task. */

@@ -1,0 +1,142 @@
+/**
+ * A block is a part of a log in the form in which it is searched and compressed: the text of all its
+ * lines in one piece, and apart from it one head for each run of lines. See `LineRun` for runs. A
+ * head is that of the run's first frame, with the length and the raw position of the whole run.
+ */
+import { must } from '#lib/assert';
+import { countLines, endOfLine } from '#model/logging/line-run';
+import type { Cut } from '#model/logging/line-search';
+import {
+  type FrameHead,
+  type FrameStream,
+  frameHeadBytes,
+  readFrameHead,
+  writeFrameHead,
+} from './frame.ts';
+import { lineFeed } from './line-splitter.ts';
+
+/** A run becomes one item of a message. */
+const runBytesMax = 64 * 1024;
+
+export interface Block {
+  readonly heads: Buffer;
+  readonly text: Buffer;
+  /** The block stands for one that cannot be read, and its only line says so. */
+  readonly isDamaged?: true;
+}
+
+/** A block in a file. */
+export interface StoredBlock {
+  /** The times of the earliest and the latest line; 0 without lines. */
+  readonly firstMs: number;
+  readonly lastMs: number;
+  /** The size of its frames in an uncompressed file. */
+  readonly frameBytes: number;
+  load(): Block;
+}
+
+/** `count` lines, between two offsets of a block's text. */
+export interface Run {
+  readonly stream: FrameStream;
+  readonly timeMs: number;
+  readonly timeNs: number;
+  readonly text: Buffer;
+  readonly start: number;
+  readonly end: number;
+  readonly count: number;
+}
+
+/** Makes a block of complete frames, and overwrites them. */
+export function blockOf(frames: Buffer): StoredBlock {
+  const runs: { -readonly [Key in keyof FrameHead]: FrameHead[Key] }[] = [];
+  let [at, end, count, firstMs, lastMs] = [0, 0, 0, 0, 0];
+  for (let head = readFrameHead(frames, at); head !== undefined; head = readFrameHead(frames, at)) {
+    const { kind, length, timeMs, timeNs } = head;
+    const run = runs.at(-1);
+    const isNext = run?.kind === kind && run.timeMs === timeMs && run.timeNs + count === timeNs;
+    if (isNext && frames[end - 1] === lineFeed && run.length + length <= runBytesMax) {
+      run.length += length;
+      run.rawEnd = head.rawEnd;
+      count++;
+    } else {
+      runs.push(head);
+      count = 1;
+      if (length > 0 && (firstMs === 0 || timeMs < firstMs)) firstMs = timeMs;
+      lastMs = Math.max(lastMs, timeMs);
+    }
+    at += frameHeadBytes + length;
+    frames.copyWithin(end, at - length, at);
+    end += length;
+  }
+  const heads = Buffer.allocUnsafe(runs.length * frameHeadBytes);
+  for (const [index, run] of runs.entries()) writeFrameHead(heads, index * frameHeadBytes, run);
+  const block = { heads, text: Buffer.from(frames.subarray(0, end)) };
+  return { firstMs, lastMs, frameBytes: at, load: () => block };
+}
+
+/** Calls `visit` with the head of each run, marks included, and the offset of its text. */
+export function forEachRun(
+  { heads }: Block,
+  visit: (head: FrameHead, start: number) => void,
+): void {
+  for (let [at, start] = [0, 0]; at < heads.length; at += frameHeadBytes) {
+    const head = must(readFrameHead(heads, at), 'a block has whole heads');
+    visit(head, start);
+    start += head.length;
+  }
+}
+
+/** Calls `visit` with the frames from which the block was made. */
+export function forEachFrame(block: Block, visit: (head: FrameHead, line: Buffer) => void): void {
+  forEachRun(block, (head, start) => {
+    const text = block.text.subarray(start, start + head.length);
+    let [at, timeNs] = [0, head.timeNs];
+    do {
+      const end = endOfLine(text, at);
+      const rawEnd = head.rawEnd - (text.length - end);
+      visit({ ...head, length: end - at, timeNs: timeNs++, rawEnd }, text.subarray(at, end));
+      at = end;
+    } while (at < text.length);
+  });
+}
+
+/** Reads heads and counts lines only as far as the cuts need it. */
+export function cutterOf({ heads, text }: Block): Cut<Run> {
+  let head: FrameHead | undefined;
+  let [nextHead, runEnd, at, line] = [0, 0, 0, 0];
+  return (from, to) => {
+    const runs: Run[] = [];
+    for (let start = from; start < to; start = at) {
+      for (; runEnd <= start; nextHead += frameHeadBytes) {
+        head = must(readFrameHead(heads, nextHead), 'the heads cover the text');
+        [at, line] = [runEnd, 0];
+        runEnd += head.length;
+      }
+      const { kind, timeMs, timeNs } = must(head, 'the first cut has read one');
+      line += countLines(text, at, start);
+      at = Math.min(to, runEnd);
+      const [stream, count] = [kind as FrameStream, countLines(text, start, at)];
+      runs.push({ stream, timeMs, timeNs: timeNs + line, text, start, end: at, count });
+      line += count;
+    }
+    return runs;
+  };
+}
+
+/** Splits a run into its lines. */
+export function linesOf(run: Run): readonly Run[] {
+  const lines: Run[] = [];
+  for (let { start } = run; start < run.end;) {
+    const end = Math.min(run.end, endOfLine(run.text, start));
+    lines.push({ ...run, timeNs: run.timeNs + lines.length, start, end, count: 1 });
+    start = end;
+  }
+  return lines;
+}
+
+/** Returns the run without its first lines. */
+export function withoutFirst(run: Run, count: number): Run {
+  let { start } = run;
+  for (let line = 0; line < count; line++) start = endOfLine(run.text, start);
+  return { ...run, timeNs: run.timeNs + count, start, count: run.count - count };
+}

@@ -1,0 +1,76 @@
+/** Turns the logs of a service into the sources of a read, and describes them for a manager. */
+import { type KeptService, type LogGap, LogGapReason } from '#proto/gen/shoal';
+import { Cursor, segmentsSince } from '../cursor.ts';
+import { type LineQuery, overlaps } from '../select-lines.ts';
+import type { KeptBlock, KeptSource } from './kept-lines.ts';
+import type { ServiceLog, TaskLog } from './services.ts';
+import { blocksIn, rotatedUntilMs } from './shelf.ts';
+
+export interface TaskFilter {
+  readonly taskPrefix: string;
+  /** The caller reads their containers' logs. Once a log is on the shelf, it cannot do that. */
+  readonly skippedTaskIds: readonly string[];
+}
+
+async function* blocksOfTask(
+  { folder, owner }: TaskLog,
+  sinceMs: number | undefined,
+): AsyncGenerator<KeptBlock> {
+  const task = { id: owner.taskId, slot: owner.slot, serviceId: owner.serviceId };
+  const [segment = 0] = await segmentsSince(folder, sinceMs);
+  const cursor = new Cursor(folder, { segment, offset: 0 });
+  try {
+    for await (const block of cursor.readBlocks()) yield { ...block, task };
+  } finally {
+    await cursor.close();
+  }
+}
+
+export async function sourcesOf(
+  { id: serviceId, tasks, shelf }: ServiceLog,
+  query: LineQuery,
+  { taskPrefix, skippedTaskIds }: TaskFilter,
+): Promise<readonly KeptSource[]> {
+  const skipped = new Set(skippedTaskIds);
+  const wants = (taskId: string): boolean => taskId.startsWith(taskPrefix);
+  const ofTasks = tasks
+    .filter(({ owner }) => wants(owner.taskId) && !skipped.has(owner.taskId))
+    .map((task) => ({ firstMs: 0, query, open: () => blocksOfTask(task, query.sinceMs) }));
+  const ofShelf = ((await shelf?.files()) ?? [])
+    .filter((file) => overlaps(file, query) && (file.taskId === undefined || wants(file.taskId)))
+    .map(({ path, firstMs, taskId }) => ({
+      ...{ firstMs, query },
+      async *open(): AsyncGenerator<KeptBlock> {
+        for await (const block of blocksIn(path)) {
+          const task = { id: taskId ?? block.taskId, slot: block.slot, serviceId };
+          if (wants(task.id)) yield { ...block, task };
+        }
+      },
+    }));
+  return [...ofTasks, ...ofShelf];
+}
+
+/** Whether any of the sources has a line, which says if a task has been on this node. */
+export async function hasBlock(
+  sources: readonly KeptSource[],
+  signal: AbortSignal,
+): Promise<boolean> {
+  for (const source of sources) {
+    signal.throwIfAborted();
+    for await (const _ of source.open()) return true;
+  }
+  return false;
+}
+
+export async function describeService(
+  service: ServiceLog,
+  hasLines: boolean,
+): Promise<KeptService> {
+  const { id, name, stack, tasks, shelf } = service;
+  const gaps: LogGap[] = [...(shelf?.about.gaps ?? [])];
+  for (const { folder, owner } of tasks) {
+    const untilMs = owner.hasOwnSize ? await rotatedUntilMs(folder) : 0;
+    if (untilMs > 0) gaps.push({ reason: LogGapReason.GAP_OPTIONS, untilMs });
+  }
+  return { id, name, stack, hasLines, gaps };
+}

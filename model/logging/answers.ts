@@ -1,0 +1,7 @@
+/** What Shoal adds to Docker's answers with logs. */
+
+/** The detail that marks a line as a note of the manager. */
+export const noteDetail = 'com.docker.swarm.note';
+
+/** The header which confirms a search. An older manager ignores it, and sends all lines. */
+export const searchedHeader = 'shoal-searched';

@@ -1,0 +1,95 @@
+/** Erases what a service has logged so far, on all nodes and in NATS. */
+import { must } from '#lib/assert';
+import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
+import { mapInBatches } from '#lib/slices';
+import { createListKeptLogsRequest } from '#proto/gen/shoal';
+import { type LogErasure, type Node, NodeStatusState } from '#proto/gen/swarm';
+import type { ErasedLogsJson } from '#services/shared/api-types/logs';
+import { requireArchive } from '../../archive/lookup.ts';
+import type { ApiRequest } from '../../http/request.ts';
+import { eraseDeadlineMs } from '../../logs/limits.ts';
+import { hostnameOf, survey, whyNoHistory } from '../../logs/survey.ts';
+import { asJson, type RouteDeps, type Routes, route } from '../deps.ts';
+import { callOptions, listNodes, olderLeader } from './control.ts';
+import { resolveService } from './resolve.ts';
+
+type Place = ErasedLogsJson['Places'][number];
+
+async function attempt(
+  Name: string,
+  failure: Place['State'],
+  erase: () => Promise<unknown>,
+): Promise<Place> {
+  try {
+    await erase();
+    return { Name, State: 'erased', Reason: '' };
+  } catch (error) {
+    if (!isShoalError(error)) throw error;
+    return { Name, State: failure, Reason: error.message };
+  }
+}
+
+async function eraseOnNode(
+  { backend }: RouteDeps,
+  node: Node,
+  erasure: LogErasure,
+): Promise<Place> {
+  const Name = `node ${hostnameOf(node)}`;
+  const why = whyNoHistory(node);
+  if (why !== undefined) return { Name, State: 'kept', Reason: `it ${why}` };
+  if (node.status?.state === NodeStatusState.DOWN) {
+    return { Name, State: 'pending', Reason: 'it is down' };
+  }
+  const options = { deadlineMs: eraseDeadlineMs };
+  return attempt(Name, 'pending', () => backend.agentOf(node.id).eraseLogs(erasure, options));
+}
+
+/** A mistyped name must not look like a success. */
+async function requireLogs(
+  { backend }: RouteDeps,
+  request: ApiRequest,
+  nodes: readonly Node[],
+  wanted: string,
+): Promise<void> {
+  const list = createListKeptLogsRequest({ serviceName: wanted, serviceIds: [wanted] });
+  const deps = { agentOf: (id: string) => backend.agentOf(id), visibleSinceMs: () => 0 };
+  const surveys = await survey(nodes, list, deps, request.signal);
+  if (surveys.some(({ services, lack }) => services.length > 0 || lack !== undefined)) return;
+  const query = { sinceMs: 0, untilMs: 0, isWanted: () => true };
+  for (const selector of backend.archive ? [{ Service: wanted }, { ServiceID: wanted }] : []) {
+    const tasks = requireArchive(backend).loggedTasks(selector, query, request.signal);
+    for await (const _ of tasks) return;
+  }
+  throw new ShoalError('not_found', `no such service, and no node has logs of one: ${wanted}`);
+}
+
+async function eraseLogs(deps: RouteDeps, request: ApiRequest): Promise<ErasedLogsJson> {
+  const { backend } = deps;
+  const control = backend.swarm.control();
+  const wanted = request.param('id');
+  const existing = await unlessMissing(resolveService(control, request, wanted));
+  const nodes = (await listNodes(control, request)).filter(({ description }) => description);
+  if (existing === undefined) await requireLogs(deps, request, nodes, wanted);
+  const service = existing?.spec?.annotations?.name ?? wanted;
+  const added = await control
+    .addLogErasure({ service }, callOptions(request))
+    .catch(olderLeader('that cannot erase logs'));
+  const erasure = must(added.erasure, 'the leader returns what it has stored');
+  const places = await mapInBatches(nodes, (node) => eraseOnNode(deps, node, erasure));
+  if (backend.archive === undefined) return { Service: service, Places: places };
+  const inArchive = await attempt('NATS', 'kept', async () => {
+    const archive = requireArchive(backend);
+    await archive.eraseLogs({ Service: service });
+    await archive.eraseLogs({ ServiceID: service });
+  });
+  return { Service: service, Places: [...places, inArchive] };
+}
+
+export const eraseLogRoutes: Routes = [
+  route('DELETE', '/shoal/v1/services/{id}/logs', asJson(eraseLogs), {
+    role: 'admin',
+    action: 'erase logs',
+    description:
+      'Erases the logs of all services that have had this name, on all nodes and in NATS.',
+  }),
+];
