@@ -32,9 +32,12 @@ export function parseDurationWith(
   return Math.round(ns);
 }
 
-/** Parses a Go duration into milliseconds. Unlike `parseDuration`, it accepts years. */
-export function parseDurationMs(text: string): number {
-  return nanosecondsOf(text, {}) / 1e6;
+/** Parses a Go duration into milliseconds. Unlike `parseDurationWith`, it accepts years. */
+export function parseDurationMs(
+  text: string,
+  moreUnits: Readonly<Record<string, number>> = {},
+): number {
+  return nanosecondsOf(text, moreUnits) / 1e6;
 }
 
 const unitWords: readonly (readonly [RegExp, string])[] = [

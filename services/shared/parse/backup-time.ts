@@ -1,18 +1,15 @@
 /** Parses `--at`, which selects the newest backup up to a time. */
-import { parseDurationMs } from '#lib/text/duration';
+import { dayUnits, parseDurationMs } from '#lib/text/duration';
 import { parseTimestamp } from './timestamp.ts';
 
-const hourMs = 3_600_000;
-const longUnitsMs: Readonly<Record<string, number>> = { d: 24 * hourMs, w: 7 * 24 * hourMs };
 const datePattern =
   /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d)(?::(\d\d)(?::(\d\d)(\.\d+)?)?)?)?(Z|[+-]\d\d:\d\d)?$/;
 /** Seconds since 1970 have ten digits. A shorter number is a date or a duration with a typo. */
 const epochPattern = /^\d{10}(\.\d+)?$/;
 
 function durationMs(text: string): number {
-  const [, count = '0', unit = '', rest = ''] = /^(?:(\d+(?:\.\d+)?)([dw]))?(.*)$/.exec(text) ?? [];
   if (/^[+-]?\d*$/.test(text)) throw new Error('a duration needs a unit');
-  return Number(count) * (longUnitsMs[unit] ?? 0) + (rest === '' ? 0 : parseDurationMs(rest));
+  return parseDurationMs(text, dayUnits);
 }
 
 /** A date, hour, minute or second includes all of itself: `03:00` finds the backup of 03:00:02. */

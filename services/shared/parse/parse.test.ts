@@ -256,6 +256,10 @@ describe('other grammars', () => {
     const now = 1_800_000_000_000;
     assert.equal(parseTimestamp('10m', now), '1799999400');
     assert.equal(parseTimestamp('8760h', now), '1768464000');
+    const hours = { '1d': '24h', '1.5d': '36h', '1d12h': '36h', '2w': '336h', '52w1d': '8760h' };
+    for (const [text, same] of Object.entries(hours)) {
+      assert.equal(parseTimestamp(text, now), parseTimestamp(same, now), text);
+    }
     assert.equal(parseTimestamp('1767225600.25', now), '1767225600.25');
     assert.equal(parseTimestamp('2026-01-01T00:00:00Z', now), '1767225600');
     assert.equal(parseTimestamp('2026-01-01T02:00:00.5+02:00', now), '1767225600.5');
@@ -263,7 +267,7 @@ describe('other grammars', () => {
     for (const text of ['2026-01-01', '2026-01-01T00', '2026-01-01T00:00', '2026-01-01 00:00:00']) {
       assert.equal(parseTimestamp(text, now), local, text);
     }
-    for (const text of ['', 'x', 'yesterday', '2026-13-01']) {
+    for (const text of ['', 'x', 'yesterday', '1day', '1y', '2026-13-01']) {
       assert.throws(() => parseTimestamp(text, now), /invalid/, text);
     }
   });
