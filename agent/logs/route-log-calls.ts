@@ -2,10 +2,12 @@
 import type { Clock } from '#lib/clock';
 import type { Handlers } from '#lib/rpc/types';
 import type { AccessLogs } from '#machine/logs/access-logs';
+import { lineFeed } from '#machine/logs/line-splitter';
 import type { LogQuery } from '#machine/runtime/types';
 import { coversHost, hostOfLine } from '#model/edge/access-line';
+import { outcomeTest } from '#model/edge/outcome-filter';
 import { mergeTaskLogs, type TaskLogSource } from '#model/logging/merge-tasks';
-import type { AgentService } from '#proto/gen/shoal';
+import type { AgentService, LogSelection } from '#proto/gen/shoal';
 import { readTaskLog, type TaskLogDeps } from './task-log.ts';
 
 export interface RouteLogCallsDeps {
@@ -13,10 +15,20 @@ export interface RouteLogCallsDeps {
   readonly accessLogs: Pick<AccessLogs, 'read'>;
 }
 
+function filterOf(selection: LogSelection): LogQuery['filter'] {
+  const { host } = selection;
+  const hasOutcome = outcomeTest(selection);
+  if (host === '' && hasOutcome === undefined) return undefined;
+  return (bytes, start) =>
+    (host === '' || coversHost(host, hostOfLine(bytes, start))) &&
+    (hasOutcome?.(bytes.toString('latin1', start, bytes.indexOf(lineFeed, start))) ?? true);
+}
+
 /** Presents each access log as that of a container that never ends. */
-function asContainers({ clock, accessLogs }: RouteLogCallsDeps, host: string): TaskLogDeps {
-  const filter: LogQuery['filter'] =
-    host === '' ? undefined : (bytes, start) => coversHost(host, hostOfLine(bytes, start));
+function asContainers(
+  { clock, accessLogs }: RouteLogCallsDeps,
+  filter: LogQuery['filter'],
+): TaskLogDeps {
   return {
     clock,
     containerIdOf: (serviceId) => serviceId,
@@ -35,7 +47,7 @@ export function routeLogCalls(
   const source: TaskLogSource = {
     clock: deps.clock,
     read: (service, selection, control) =>
-      readTaskLog(service, selection, asContainers(deps, selection.host), control),
+      readTaskLog(service, selection, asContainers(deps, filterOf(selection)), control),
   };
   return { readRouteLogs: (requests, { signal }) => mergeTaskLogs(requests, source, signal) };
 }

@@ -49,13 +49,30 @@ function countOf(value: unknown): number {
   return Number.isSafeInteger(value) ? Math.max(0, Number(value)) : 0;
 }
 
+function valuesOf(line: string): readonly unknown[] | undefined {
+  const values = tryParseJson(line);
+  return Array.isArray(values) && values.length >= 12 ? values : undefined;
+}
+
+type Outcome = Pick<AccessLine, 'status' | 'durationMs'>;
+
+function outcomeOf(values: readonly unknown[]): Outcome {
+  const [status, , duration, , wait] = values.slice(8);
+  return { status: wait === abandonedWait ? 0 : countOf(status), durationMs: countOf(duration) };
+}
+
+/** Like `parseAccessLine`, but faster, for searches. */
+export function parseOutcome(line: string): Outcome | undefined {
+  const values = valuesOf(line);
+  return values && outcomeOf(values);
+}
+
 /** Returns undefined for a damaged line. */
 export function parseAccessLine(line: string): AccessLine | undefined {
-  const values = tryParseJson(line);
-  if (!Array.isArray(values) || values.length < 12) return undefined;
-  const [time, host, method, path, client, user, major, version, ...outcome] =
-    values as readonly unknown[];
-  const [status, bytes, duration, server, wait] = outcome;
+  const values = valuesOf(line);
+  if (values === undefined) return undefined;
+  const [time, host, method, path, client, user, major, version, , bytes, , server] = values;
+  const { status, durationMs } = outcomeOf(values);
   return {
     timeMs: Math.min(countOf(time), timeMsMax),
     host: wordOf(host),
@@ -64,9 +81,9 @@ export function parseAccessLine(line: string): AccessLine | undefined {
     client: wordOf(client),
     user: Buffer.from(textOf(user), 'latin1').toString(),
     protocol: `HTTP/${major === '2' ? major : wordOf(version)}`,
-    status: wait === abandonedWait ? 0 : countOf(status),
+    status,
     bytes: countOf(bytes),
-    durationMs: countOf(duration),
+    durationMs,
     taskId: /^(\w+):/.exec(textOf(server))?.[1] ?? '',
   };
 }

@@ -30,6 +30,8 @@ const levels = {
   restoresInto: 7,
   /** The node describes a volume to managers, and `force` spares the files of running containers. */
   volumeLookups: 7,
+  /** The node and its API select the lines of access logs by status and duration. */
+  outcomeFilters: 7,
   /** The node's tunnels cross public addresses through WireGuard. */
   encryptedPaths: 7,
   /** A node that becomes a manager answers on its port before it has joined the others. */

@@ -20,5 +20,6 @@ export function accessLogTests(): void {
       String.raw`\S+Z m1 ${request} /no HTTP/1\.1 404 \d+ \d+ms -`,
     ];
     await shown('route logs --tail 2 logged.internal', new RegExp(`^${lines.join('\n')}\n$`), 'm2');
+    await shown('route logs --tail 1 --status 2xx', new RegExp(`^${lines[0]}\n$`), 'm2');
   });
 }

@@ -5,7 +5,10 @@ import { parseTemplate } from '#lib/template/parse';
 import { renderTemplate } from '#lib/template/template';
 import { shortId } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
+import { parseOutcomeFilter } from '#model/edge/outcome-filter';
+import { versionBefore, versionSupports } from '#model/levels/table';
 import type { RequestJson, RouteLogJson } from '#services/shared/api-types/edge';
+import type { InfoJson } from '#services/shared/api-types/node';
 import { linesOf } from '#services/shared/client/api';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -16,6 +19,8 @@ const path = '/shoal/v1/routes/logs';
 
 interface RouteLogFlags extends LogFlags {
   readonly format?: string;
+  readonly status: readonly string[];
+  readonly slowerThan?: string;
 }
 
 /** Returns the text without spaces, so that it stays one field. */
@@ -53,6 +58,23 @@ async function* linesUntilBreak(answer: IncomingMessage): AsyncGenerator<string>
   }
 }
 
+/** Throws for invalid values, and if the daemon would ignore them. */
+async function outcomeQuery(
+  context: Context,
+  flags: RouteLogFlags,
+): Promise<Record<string, string | undefined>> {
+  const { slowerThan } = flags;
+  const status = flags.status.length === 0 ? undefined : flags.status.join();
+  if (status === undefined && slowerThan === undefined) return {};
+  parseOutcomeFilter(status, slowerThan);
+  const { ShoalVersion = '' } = await context.client().get<InfoJson>('/info');
+  if (versionSupports(ShoalVersion, 'outcomeFilters')) return { status, slowerThan };
+  throw new Error(
+    `the daemon runs ${versionBefore('outcomeFilters')}, which cannot select requests by status ` +
+      'or duration: upgrade it, or ask another manager',
+  );
+}
+
 async function logs(
   context: Context,
   host: string | undefined,
@@ -62,7 +84,7 @@ async function logs(
   if (host === '') throw new Error('the host is empty: name one, or leave it out for all routes');
   const render = rendererOf(flags.format);
   const startMs = context.nowMs();
-  const query = { ...rangeQuery(flags, startMs), host };
+  const query = { ...rangeQuery(flags, startMs), host, ...(await outcomeQuery(context, flags)) };
   let lastMs: number | undefined;
   let answer = await context.client().open('GET', path, { query });
   for (;;) {
@@ -99,8 +121,12 @@ export function addRouteLogsCommand(route: ShoalCommand, context: Context): void
     .examples(
       'shoal route logs -f -n 20 shop.example.com',
       'shoal route logs --since 1h --format json',
+      'shoal route logs --since 1d --status 5xx --slower-than 1s',
     )
     .action((host: string | undefined, flags: RouteLogFlags) => logs(context, host, flags));
   addRangeFlags(command);
-  command.option('--format <string>', 'Print as "json" or through a template');
+  command
+    .listOption('--status <list>', 'Only requests with one of these codes or classes (404,5xx)')
+    .option('--slower-than <duration>', 'Only requests that took longer than this (500ms, 2s)')
+    .option('--format <string>', 'Print as "json" or through a template');
 }

@@ -3,7 +3,8 @@
 import type { Merge } from '#lib/merge/merge';
 import type { Client } from '#lib/rpc/types';
 import type { Commit } from '#manager/state/store/types';
-import { runsShoald } from '#model/levels/nodes';
+import { outcomeTest } from '#model/edge/outcome-filter';
+import { runsShoald, supports } from '#model/levels/nodes';
 import type { AgentService, LogSelection } from '#proto/gen/shoal';
 import type { Node, Service } from '#proto/gen/swarm';
 import { newEntryMerge } from './entries.ts';
@@ -33,11 +34,24 @@ export interface RouteLogLine {
 /** The source of the entry that stands between the existing lines and the new ones. */
 const present: LogTask = { id: '', nodeId: '', serviceId: '' };
 
+/**
+ * How long the merge waits for a node's first match. A node sends nothing while it searches, which
+ * takes seconds if its logs are full, and the tail is wrong if its matches come late.
+ */
+const searchMs = 60_000;
+
+interface AskedNode {
+  readonly logs: NodeLogs;
+  readonly tail: number | undefined;
+}
+
 export class RouteLogs {
   readonly #query: RouteLogQuery;
   readonly #deps: NodeLogsDeps;
   readonly #merge: Merge<LogEntry>;
-  readonly #nodes = new Map<string, NodeLogs>();
+  /** Tests the lines again, because older nodes send all of them. */
+  readonly #hasOutcome: ReturnType<typeof outcomeTest>;
+  readonly #nodes = new Map<string, AskedNode>();
   /** Whether to show each of the services that the nodes were asked for. */
   readonly #services = new Map<string, boolean>();
   /** Commits before the first services and nodes are known. */
@@ -46,7 +60,9 @@ export class RouteLogs {
   constructor(query: RouteLogQuery, { clock, random, agentOf }: RouteLogsDeps) {
     this.#query = query;
     this.#deps = { clock, random, agentOf: (id) => ({ readLogs: agentOf(id).readRouteLogs }) };
-    this.#merge = newEntryMerge(clock, routeLogLimits);
+    this.#hasOutcome = outcomeTest(query.selection);
+    const pastMs = this.#hasOutcome === undefined ? routeLogLimits.pastMs : searchMs;
+    this.#merge = newEntryMerge(clock, { ...routeLogLimits, pastMs });
   }
 
   /** Call once, with at least one service to show. */
@@ -64,7 +80,7 @@ export class RouteLogs {
       });
       return;
     }
-    for (const node of this.#nodes.values()) node.close(false);
+    for (const { logs } of this.#nodes.values()) logs.close(false);
     this.#merge.close();
   }
 
@@ -94,14 +110,20 @@ export class RouteLogs {
         } else if (isNote === true) {
           ready.push({ source, text: Buffer.from(data).toString().trimEnd(), isWarning: true });
         } else if (this.#services.get(source.serviceId) === true) {
-          const texts = Buffer.from(data).toString('latin1').split('\n').slice(0, -1);
-          for (const text of texts) (held ?? ready).push({ source, text, isWarning: false });
+          for (const text of this.#textsOf(data)) {
+            (held ?? ready).push({ source, text, isWarning: false });
+          }
         }
       }
       held?.splice(0, held.length - tail);
       yield ready;
     }
     yield held ?? [];
+  }
+
+  #textsOf(data: Uint8Array): string[] {
+    const texts = Buffer.from(data).toString('latin1').split('\n').slice(0, -1);
+    return this.#hasOutcome === undefined ? texts : texts.filter(this.#hasOutcome);
   }
 
   #setService(service: Service): void {
@@ -116,17 +138,22 @@ export class RouteLogs {
   /** Docker Engines serve no routes. */
   #addNode({ id, description }: Node): void {
     if (!runsShoald({ description }) || this.#nodes.has(id)) return;
-    const node = new NodeLogs(
+    const logs = new NodeLogs(
       { id: '', serviceId: '', nodeId: id },
       this.#query.selection,
       this.#deps,
     );
+    // The tail of a node that cannot filter would count other lines, too.
+    const { tail } = this.#query;
+    const countsMatches =
+      this.#hasOutcome === undefined || supports({ description }, 'outcomeFilters');
+    const node = { logs, tail: countsMatches || tail === 0 ? tail : undefined };
     for (const serviceId of this.#services.keys()) this.#ask(node, id, serviceId);
     this.#nodes.set(id, node);
-    this.#merge.add((control) => node.read(control));
+    this.#merge.add((control) => logs.read(control));
   }
 
-  #ask(node: NodeLogs, nodeId: string, serviceId: string): void {
-    node.add({ id: serviceId, serviceId, nodeId }, this.#query.tail);
+  #ask({ logs, tail }: AskedNode, nodeId: string, serviceId: string): void {
+    logs.add({ id: serviceId, serviceId, nodeId }, tail);
   }
 }

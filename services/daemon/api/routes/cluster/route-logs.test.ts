@@ -9,7 +9,7 @@ import { settle } from '#lib/testing/fake-clock';
 import type { AccessLogs } from '#machine/logs/access-logs';
 import { openAccessLogs, sentLine } from '#machine/logs/testing/access-logs';
 import { stackLabel } from '#model/access/roles';
-import { ownLevel } from '#model/levels/table';
+import { oldestLevel, ownLevel } from '#model/levels/table';
 import { AgentService } from '#proto/gen/shoal';
 import { Annotations, NodeDescription, NodeRole, ServiceSpec } from '#proto/gen/swarm';
 import { Site, serviceOf } from '../../access/testing/site.ts';
@@ -21,12 +21,18 @@ const peer = { role: 'manager', nodeId: 'm1', organization: '', address: '' } as
 
 interface LoggingNode {
   readonly link: LocalLink;
+  /** How many lines the node has sent. */
+  sent(): number;
   log(serviceId: string, target: string, taskId?: string): Promise<void>;
+  /** Logs a request for `shop.test/STATUS-DURATION`. */
+  answer(serviceId: string, status: number, durationMs: number): Promise<void>;
 }
 
 /** The harness's own nodes are Docker Engines. */
 class Swarm {
   readonly site: Site;
+  /** By name: the node sends no lines until this resolves. */
+  readonly delays = new Map<string, Promise<void>>();
   readonly #t: TestContext;
   /** Readers that have not reached the end of their log. Time stands still for them. */
   readonly #reading = new Set<object>();
@@ -37,33 +43,52 @@ class Swarm {
     t.after(() => site.stop());
   }
 
-  async addSilentNode(name: string): Promise<void> {
+  async addSilentNode(name: string, level = ownLevel): Promise<void> {
     const node = makeNode(`${name}id`, name, NodeRole.WORKER);
-    const description = NodeDescription.create({ ...node.description, level: ownLevel });
+    const description = NodeDescription.create({ ...node.description, level });
     await this.site.api.backend.store.update((tx) => tx.create('node', { ...node, description }));
   }
 
-  async addNode(name: string): Promise<LoggingNode> {
+  /** A node of the previous release has no filter but that for the host, which these tests omit. */
+  async addNode(name: string, level = ownLevel): Promise<LoggingNode> {
     const { clock, api } = this.site;
+    const { delays } = this;
     const { logs } = await openAccessLogs(this.#t, clock);
+    let sent = 0;
+    async function* counted(batches: ReturnType<AccessLogs['read']>): typeof batches {
+      for await (const lines of batches) {
+        for (const { moreLines = 0 } of lines) sent += 1 + moreLines;
+        await delays.get(name);
+        yield lines;
+      }
+    }
     const read: AccessLogs['read'] = (id, query, signal) => {
       if (query.follow) this.#reading.add(query);
       const onCaughtUp = (time: string): void => {
         this.#reading.delete(query);
         query.onCaughtUp?.(time);
       };
-      return logs.read(id, { ...query, onCaughtUp }, signal);
+      const filter = level === ownLevel ? query.filter : undefined;
+      return counted(logs.read(id, { ...query, filter, onCaughtUp }, signal));
     };
     const link = new LocalLink(peer, clock);
     const handlers = routeLogCalls({ clock, accessLogs: { read } });
     api.backend.agents.set(`${name}id`, link.client(AgentService, handlers));
-    await this.addSilentNode(name);
-    const log: LoggingNode['log'] = (serviceId, target, taskId) => {
-      logs.add([sentLine(serviceId, clock.now(), target, taskId)]);
+    await this.addSilentNode(name, level);
+    const add = (line: string): Promise<void> => {
+      logs.add([line]);
       clock.advance(1);
       return logs.rest();
     };
-    return { link, log };
+    return {
+      link,
+      sent: () => sent,
+      log: (serviceId, target, taskId) => add(sentLine(serviceId, clock.now(), target, taskId)),
+      answer: (serviceId, status, durationMs) => {
+        const line = sentLine(serviceId, clock.now(), `shop.test/${status}-${durationMs}`);
+        return add(line.replace(',200,512,3,', `,${status},512,${durationMs},`));
+      },
+    };
   }
 
   async addService(stack: string, route: string, log = 'true'): Promise<string> {
@@ -144,6 +169,45 @@ test('route logs: two nodes and services → merged by time; tail, since and hos
   );
 });
 
+for (const level of [ownLevel, oldestLevel]) {
+  test(`route logs: status and slowerThan, a node of level ${level} → the tail counts matches`, async (t) => {
+    const swarm = new Swarm(t, await Site.start());
+    const [a, b] = [await swarm.addNode('a'), await swarm.addNode('b', level)];
+    const shop = await swarm.addService('shop', 'shop.test');
+    await a.answer(shop, 500, 1);
+    await b.answer(shop, 502, 2000);
+    await a.answer(shop, 404, 2000);
+    await b.answer(shop, 503, 1000);
+    for (const node of [a, b, a, b]) await node.answer(shop, 200, 1);
+    assert.deepEqual(await swarm.paths('status=5xx&tail=2'), ['/502-2000', '/503-1000']);
+    assert.deepEqual([a.sent(), b.sent()], [1, level === ownLevel ? 2 : 4]);
+    assert.deepEqual(await swarm.paths('status=404,500'), ['/500-1', '/404-2000']);
+    assert.deepEqual(await swarm.paths('slowerThan=1s'), ['/502-2000', '/404-2000']);
+    assert.deepEqual(await swarm.paths('status=5xx&slowerThan=1s&host=shop.test'), ['/502-2000']);
+
+    const sam = await swarm.site.user('sam', 'viewer');
+    const until = swarm.follow(await sam.open(`GET ${path}?follow=1&tail=1&status=5xx`));
+    await until('/503-1000');
+    for (const status of [200, 504]) await b.answer(shop, status, 1);
+    assert.deepEqual(await until('/504-1'), ['/503-1000', '/504-1']);
+  });
+}
+
+test('route logs: a node searches for 10 s → its older match does not take the tail', async (t) => {
+  const swarm = new Swarm(t, await Site.start());
+  const [slow, fast] = [await swarm.addNode('slow'), await swarm.addNode('fast')];
+  const shop = await swarm.addService('shop', 'shop.test');
+  await slow.answer(shop, 500, 1);
+  await fast.answer(shop, 502, 1);
+  const search = Promise.withResolvers<void>();
+  swarm.delays.set('slow', search.promise);
+  const paths = swarm.paths('status=5xx&tail=1');
+  while (slow.sent() + fast.sent() < 2 && !t.signal.aborted) await settle();
+  await swarm.site.clock.advanceAsync(10_000);
+  search.resolve();
+  assert.deepEqual(await paths, ['/502-1']);
+});
+
 test('route logs: a node is down and one fails → the lines of the others, and warnings', async (t) => {
   const swarm = new Swarm(t, await Site.start());
   const shop = await swarm.addService('shop', 'shop.test');
@@ -172,6 +236,8 @@ test('route logs: nothing to show, or a wrong query → an error that says what 
     ['host=other.test', 404, /other.test has no route: .*shoal route ls/],
     ['host=shop.test/api', 400, /without a path or port: ask for shop.test/],
     ['host=https://shop.test', 400, /leave out https:/],
+    ['status=5xx,50x', 400, /invalid status .*50x.*: write a code such as 404/],
+    ['slowerThan=1', 400, /invalid duration .*1.*: write .* such as 500ms/],
     ['tail=10001', 400, /at most 10000 lines/],
   ] as const) {
     await vera.refused(status, reason, `GET ${path}?${query}`);

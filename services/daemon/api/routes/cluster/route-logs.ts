@@ -5,6 +5,7 @@ import type { ReadTx } from '#manager/state/store/types';
 import { coversStack, stackOf } from '#model/access/roles';
 import { taskName } from '#model/base/task-name';
 import { coversHost, parseAccessLine } from '#model/edge/access-line';
+import { parseOutcomeFilter } from '#model/edge/outcome-filter';
 import { routesOf } from '#model/edge/routes';
 import { readStored } from '#model/settings/read';
 import { settings } from '#model/settings/table';
@@ -98,6 +99,10 @@ async function routeLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> 
   const { backend, clock, random, user, confinement } = deps;
   const control = backend.swarm.control();
   const host = hostOf(request);
+  const outcome = parseOutcomeFilter(
+    request.text('status') || undefined,
+    request.text('slowerThan') || undefined,
+  );
   const tail = tailOf(request);
   if (tail !== undefined && tail > routeLogTailMax) {
     const message = `the tail has at most ${routeLogTailMax} lines, not ${tail}: use --since`;
@@ -113,7 +118,7 @@ async function routeLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> 
     coversStack(user, stackOf(spec?.annotations));
   const logs = new RouteLogs(
     {
-      selection: createLogSelection({ ...selected, host }),
+      selection: createLogSelection({ ...selected, ...outcome, host }),
       tail,
       // A service that has had the host earlier may still have lines of it.
       shows: (service) => hasLog(service) && isOwn(service),
@@ -136,6 +141,6 @@ export const routeLogRoutes: Routes = [
     role: 'viewer',
     description:
       'Streams the access logs of routes, a JSON line for each request or `Warning`. Takes `host`, ' +
-      '`follow`, `tail`, `since` and `until`.',
+      '`status`, `slowerThan`, `follow`, `tail`, `since` and `until`.',
   }),
 ];
