@@ -4,7 +4,7 @@ import { assemble } from './assembly/assemble.ts';
 import { documentsOf } from './assembly/sections.ts';
 import { projectBudget } from './document/budget.ts';
 import { type Findings, ignore, noFindings, warningsOf } from './document/findings.ts';
-import { interpolate } from './document/interpolate.ts';
+import { interpolate, unsetIn } from './document/interpolate.ts';
 import { entryOf, errorAt, type Node, objectsOf, type Source } from './document/node.ts';
 import { flag, type Reader, shape, text, textOrTexts } from './document/readers.ts';
 import { readEach } from './document/wrong-keys.ts';
@@ -199,6 +199,8 @@ export function loadCompose(
   for (const name of documents.flatMap(variablesInSecrets)) findings.inSecrets.add(name);
   projectName = projectNameOf(documents, stack);
   const document = assemble(documents);
+  const unused = findings.overridden.difference(new Set(unsetIn(document)));
+  for (const name of unused) findings.unset.delete(name);
   const services = objectsOf(document, 'services');
   if (services.size === 0) {
     throw errorAt(documents[0] ?? document, 'there are no services');

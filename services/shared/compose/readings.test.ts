@@ -71,6 +71,25 @@ describe('variables', () => {
     assert.equal(warnings[0], 'c.yml, line 1: name is ignored: the command names the stack test');
   });
 
+  test('a later file removes or replaces all uses of a variable → it does not count as unset', () => {
+    const first = `services:
+      a: {environment: [R=$RESET, S=$SHARED, K=$KEPT], dns: [$LIST], user: $PLAIN, hostname: $BASE}
+      b: {environment: {S: $SHARED}, labels: [a=b, l=$LABEL]}
+      c: {extends: b, labels: !reset []}
+      d: {user: $SERVICE}`;
+    const second = `services:
+      a: {environment: {R: !reset null, S: x}, dns: !override [], user: me, hostname: null}
+      b: {labels: {a: c}}
+      d: !reset null`;
+    const files = [first, second].map((text, at) => ({ name: `${at}.yml`, text }));
+    const outside = {
+      variable: () => undefined,
+      resolvePath: String,
+      readFile: () => assert.fail(),
+    };
+    assert.deepEqual(loadCompose(files, outside).unset, ['BASE', 'KEPT', 'LABEL', 'SHARED']);
+  });
+
   test('an error → the caller still has the warnings and the unset variables', () => {
     const findings = noFindings();
     const text = 'services: {web: {user: a$b, ports: ["80:${TARGET}"]}}';

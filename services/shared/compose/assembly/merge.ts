@@ -5,6 +5,7 @@
 
 import { own } from '#lib/objects';
 import { warnAt } from '../document/findings.ts';
+import { unsetIn } from '../document/interpolate.ts';
 import { entryOf, errorAt, isList, isMap, type Node, type Value } from '../document/node.ts';
 import { lastByTarget, pairNodes } from '../document/readers.ts';
 import { buildMapping } from '../model/build.ts';
@@ -33,9 +34,10 @@ const generic: Merge = (before, after) => {
  * merged with its base first and with earlier files afterwards.
  */
 function mergeEntry(merge: Merge, before: Node, after: Node): Node {
-  if (after.tag !== undefined) return after;
-  if (before.tag === undefined) return merge(before, after);
-  return { ...(before.tag === 'reset' ? after : merge(before, after)), tag: 'override' };
+  const merged = after.tag !== undefined || before.tag === 'reset' ? after : merge(before, after);
+  if (merged === after) for (const name of unsetIn(before)) before.source.overridden.add(name);
+  if (after.tag !== undefined || before.tag === undefined) return merged;
+  return { ...merged, tag: 'override' };
 }
 
 /** `rest` merges the keys without an entry in `fields`. */

@@ -16,6 +16,8 @@ export interface Findings {
   readonly ignored: Set<string>;
   /** Names of variables that are used without a default and have no value. */
   readonly unset: Set<string>;
+  /** Those of `unset` that stand in a value which a later file has removed or replaced. */
+  readonly overridden: Set<string>;
   /** Names of variables that have the content of a secret, or a part of it. */
   readonly inSecrets: Set<string>;
 }
@@ -39,6 +41,7 @@ export function noFindings(): Findings {
     remarks: new Map(),
     ignored: new Set(),
     unset: new Set(),
+    overridden: new Set(),
     inSecrets: new Set(),
   };
 }

@@ -121,3 +121,10 @@ export function interpolate(node: Node): Node {
   }
   return value?.includes('$') ? filledIn(node, value) : node;
 }
+
+/** The variables that have left a gap in this node or below it. */
+export function unsetIn({ value, missing }: Node): string[] {
+  const gaps = missing?.holes.filter(({ fallback }) => fallback === undefined) ?? [];
+  const items = isMap(value) ? [...value.values()] : isList(value) ? value : [];
+  return [...gaps.map(({ name }) => name), ...items.flatMap(unsetIn)];
+}
