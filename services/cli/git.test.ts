@@ -13,7 +13,8 @@ async function startSite(t: TestContext): Promise<Site> {
   return site;
 }
 
-test('stack follow: as an admin, and a manager has only git → a warning for each', async (t) => {
+/** Follows a repository as an admin, and returns the warnings. The manager has these programs. */
+async function followWith(t: TestContext, ...installed: readonly string[]): Promise<string> {
   const site = await startSite(t);
   const { backend, socketPath } = site.api;
   const { control } = createFixture({
@@ -21,7 +22,9 @@ test('stack follow: as an admin, and a manager has only git → a warning for ea
     agentOf: () => ({
       checkTaskPorts: () => assert.fail(),
       findImage: () => assert.fail(),
-      findPrograms: async ({ programs }) => ({ missing: programs.filter((one) => one !== 'git') }),
+      findPrograms: async ({ programs }) => ({
+        missing: programs.filter((one) => !installed.includes(one)),
+      }),
       measureRoom: () => assert.fail(),
       tryEncryption: () => assert.fail(),
       listHostContainers: () => assert.fail(),
@@ -35,8 +38,20 @@ test('stack follow: as an admin, and a manager has only git → a warning for ea
   const line = 'stack follow -dy --git https://git.test/a --decrypt-secret key --build shop';
   const { code, err } = await shoal(line.split(' '), { socket: socketPath });
   assert.equal(code, 0, err);
+  return err;
+}
+
+test('stack follow: as an admin, and a manager has only git → a warning for each', async (t) => {
+  const err = await followWith(t, 'git');
   assert.match(err, /warning: anyone who can push there deploys as an admin/);
   assert.deepEqual(err.match(/(?<=manager m1 lacks )\w+/g), ['age', 'sops', 'buildah']);
+});
+
+test('stack follow: the managers have one of age and sops → no warning about the other', async (t) => {
+  for (const program of ['age', 'sops']) {
+    const err = await followWith(t, 'git', program);
+    assert.deepEqual(err.match(/(?<=manager m1 lacks )\w+/g), ['buildah']);
+  }
 });
 
 test('stack follow: as an admin → needs consent for each new branch, but not for new settings', async (t) => {

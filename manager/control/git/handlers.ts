@@ -146,6 +146,17 @@ async function withOutput(deps: ControlDeps, followed: FollowedStack): Promise<F
   return { ...followed, status: { ...status, output } };
 }
 
+/**
+ * A repository may need only one of age and sops. If no manager has this one, a commit that needs it
+ * fails at once and says so. Only a difference between managers would show late.
+ */
+function isUnused(program: string, answers: readonly ManagerLack[]): boolean {
+  const lacking = answers.filter(({ isSilent }) => !isSilent).map(({ programs }) => programs);
+  const noneHas = (name: string): boolean => lacking.every((names) => names.includes(name));
+  if (program !== 'age' && program !== 'sops') return false;
+  return noneHas(program) && !noneHas(program === 'age' ? 'sops' : 'age');
+}
+
 async function lacksOf(
   { store, agentOf }: ControlDeps,
   stacks: readonly FollowedStack[],
@@ -167,7 +178,10 @@ async function lacksOf(
       }
     }),
   );
-  return answers.filter((one) => one.isSilent || one.programs.length > 0);
+  const unused = new Set<string>(programs.filter((name) => isUnused(name, answers)));
+  return answers
+    .map((one) => ({ ...one, programs: one.programs.filter((name) => !unused.has(name)) }))
+    .filter((one) => one.isSilent || one.programs.length > 0);
 }
 
 export function gitHandlers(deps: ControlDeps): Pick<ControlHandlers, Methods> {
