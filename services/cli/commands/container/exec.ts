@@ -7,6 +7,7 @@ import type { Context } from '../../context.ts';
 import { type ProcessFlags, readEnvironment } from '../../environment.ts';
 import type { Console, TerminalSize } from '../../terminal/console.ts';
 import { printTable } from '../../terminal/table.ts';
+import { hintAtService } from './service-hint.ts';
 import {
   connectUser,
   followSize,
@@ -130,7 +131,9 @@ export function execCommands(context: Context): Command[] {
   addExecFlags(executing)
     .examples('shoal exec -it web sh', 'tar c . | shoal exec -i web tar x -C /srv')
     .action((container: string, command: string[], flags: ExecFlags) =>
-      runCommand(context, path`/containers/${container}/exec`, command, flags),
+      runCommand(context, path`/containers/${container}/exec`, command, flags).catch(
+        hintAtService(context, 'exec', container),
+      ),
     );
   const listing = new ShoalCommand('top')
     .description('List the processes in a container')

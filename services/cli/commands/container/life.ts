@@ -6,6 +6,7 @@ import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { changeEach, forEachName } from '../each.ts';
 import { attachUser, readContainer } from './attach.ts';
+import { hintAtService } from './service-hint.ts';
 import { requireKeyboard } from './session.ts';
 
 interface StartFlags {
@@ -44,9 +45,11 @@ function verbCommand(context: Context, verb: string, description: string): Shoal
     .argument('<container...>')
     .examples(`shoal ${verb} web`)
     .action((names: string[], { time, signal }: { time?: string; signal?: string }) =>
-      changeEach(context, names, (name) =>
-        context.client().post(path`/containers/${name}/${verb}`, { query: { t: time, signal } }),
-      ),
+      changeEach(context, names, (name) => {
+        const query = { t: time, signal };
+        const call = context.client().post(path`/containers/${name}/${verb}`, { query });
+        return verb === 'restart' ? call.catch(hintAtService(context, verb, name)) : call;
+      }),
     );
 }
 

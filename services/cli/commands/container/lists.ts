@@ -9,6 +9,7 @@ import type { Context } from '../../context.ts';
 import { type Column, type FilterFlags, printList } from '../../output/list.ts';
 import { addLogFlags, type LogFlags, logQuery, printLogs } from '../logs.ts';
 import { imageOf } from '../tasks.ts';
+import { hintAtService } from './service-hint.ts';
 
 const commandCharsMax = 20;
 
@@ -62,7 +63,9 @@ async function ps(context: Context, flags: PsFlags): Promise<void> {
 
 async function logs(context: Context, name: string, flags: LogFlags): Promise<void> {
   const query = logQuery(flags, context.nowMs());
-  await printLogs(context, path`/containers/${name}/logs`, query);
+  await printLogs(context, path`/containers/${name}/logs`, query).catch(
+    hintAtService(context, 'logs', name),
+  );
 }
 
 async function port(context: Context, name: string, wanted: string | undefined): Promise<void> {
