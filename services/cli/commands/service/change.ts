@@ -1,4 +1,4 @@
-/** `service create`, `update`, `scale`, `rollback` and `rm`. */
+/** `service create`, `update`, `restart`, `scale`, `rollback` and `rm`. */
 
 import type { Command } from 'commander';
 import { Exit } from '#lib/process/exit';
@@ -178,7 +178,7 @@ async function runNow(context: Context, name: string, flags: WaitFlags): Promise
   const client = context.client();
   const service = await client.get<ServiceJson>(path`/services/${name}`);
   if (!isJob(service)) {
-    throw new Error(`${name} is not a job: "shoal service update --force" replaces its tasks`);
+    throw new Error(`${name} is not a job: "shoal service restart" replaces its tasks`);
   }
   if (await isUnderWay(client, service)) {
     const restart = `"shoal service update --force ${name}" stops it and starts again`;
@@ -282,6 +282,19 @@ function updateCommand(context: Context): Command {
 export function addChangeCommands(service: ShoalCommand, context: Context): void {
   service.addCommand(createCommand(context));
   service.addCommand(updateCommand(context));
+  service
+    .command('restart')
+    .summary('Replace the tasks of a service with new ones')
+    .description('Replace the tasks of a service with new ones, as "service update --force" does')
+    .argument('<service>')
+    .option('-d, --detach', 'Do not wait for the service to converge')
+    .option('-q, --quiet', 'Do not show progress')
+    .option('-y, --yes', 'Go on even if that risks data or opens access')
+    .addOption(waitTimeoutOption())
+    .examples('shoal service restart web')
+    .action((name: string, _flags: unknown, self: Command) =>
+      update(context, name, { ...readServiceFlags(self, true), force: true }),
+    );
   service
     .command('scale')
     .description('Set how many replicas services have')

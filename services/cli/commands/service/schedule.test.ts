@@ -83,7 +83,7 @@ test('service run-now: a run is under way, or the service is not a job → refus
   assert.match(unscheduled.err, /backup is still running/);
   const spec = { Name: 'backup', TaskTemplate: {}, Mode: { Global: {} } };
   const other = await run(['run-now', 'backup'], { ID: 'id1', Spec: spec });
-  assert.match(other.err, /backup is not a job: "shoal service update --force" replaces its tasks/);
+  assert.match(other.err, /backup is not a job: "shoal service restart" replaces its tasks/);
 });
 
 test('service inspect --pretty: a schedule → next run, last run and its result', async () => {

@@ -12,7 +12,7 @@ export async function serviceCommand(context: Context, args: readonly string[]):
   const adding = addingWith(context);
   const parts = [
     adding(
-      ['create', 'update', 'scale', 'run-now', 'rm'],
+      ['create', 'update', 'restart', 'scale', 'run-now', 'rm'],
       async () => (await import('./change.ts')).addChangeCommands,
     ),
     adding(['rollback'], async () => (await import('./rollback.ts')).addRollbackCommand),
