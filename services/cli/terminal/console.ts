@@ -17,6 +17,8 @@ export interface Console {
   readonly hasKeyboard: boolean;
   /** Whether standard error is a terminal, also one that cannot move its cursor. */
   readonly showsErrors: boolean;
+  /** Whether the keys belong to another program, as after `&` or under timeout(1). */
+  isInBackground(): boolean;
   /** Undefined if the output is not a terminal. */
   size(): TerminalSize | undefined;
   /** Calls back after each change of the size. Returns a function that ends this. */
@@ -25,6 +27,14 @@ export interface Console {
   takeKeys(): () => void;
   /** Writes bytes unchanged. Resolves when more can be written. */
   write(stream: 'stdout' | 'stderr', bytes: Uint8Array): Promise<void>;
+}
+
+/** Compares the process group with that of the terminal. False if ps(1) cannot tell. */
+function isInBackground(): boolean {
+  const args = ['-o', 'pgid=', '-o', 'tpgid=', '-p', String(process.pid)];
+  const { stdout } = spawnSync('ps', args, { encoding: 'utf8' });
+  const [own = 0, foreground = 0] = (stdout ?? '').trim().split(/\s+/).map(Number);
+  return foreground > 0 && foreground !== own;
 }
 
 export const systemConsole: Console = {
@@ -37,6 +47,7 @@ export const systemConsole: Console = {
   get showsErrors() {
     return process.stderr.isTTY === true;
   },
+  isInBackground,
   size: () => {
     const { isTTY, rows, columns } = process.stdout;
     return isTTY === true ? { rows, columns } : undefined;

@@ -18,6 +18,7 @@ import { fakeReader } from '../doctor/testing/machine.ts';
 import type { Machine } from '../doctor/types.ts';
 import { makeProgram } from '../program.ts';
 import { run } from '../run.ts';
+import type { Console } from '../terminal/console.ts';
 import { openOutput } from '../terminal/open.ts';
 import type { Stream } from '../terminal/screen/live.ts';
 
@@ -59,6 +60,8 @@ export interface RunOptions {
   readonly isTerminal?: boolean;
   /** Standard output is a terminal of this width. */
   readonly columns?: number;
+  /** Replaces parts of the console. */
+  readonly console?: Partial<Console>;
   readonly env?: Readonly<Record<string, string>>;
   /** The user is root on this machine. */
   readonly machine?: Machine;
@@ -151,6 +154,7 @@ export async function shoal(words: readonly string[], options: RunOptions = {}):
       input,
       hasKeyboard: options.isTerminal ?? false,
       showsErrors: options.isTerminal ?? false,
+      isInBackground: () => false,
       size: () => (options.isTerminal === true ? { rows: 30, columns: 90 } : undefined),
       onResize: () => () => undefined,
       takeKeys: () => () => undefined,
@@ -158,6 +162,7 @@ export async function shoal(words: readonly string[], options: RunOptions = {}):
         if (stream === 'stdout') out += Buffer.from(bytes).toString();
         else err += Buffer.from(bytes).toString();
       },
+      ...options.console,
     }),
     machine: async () => fakeReader(options.machine),
     runWith: options.runWith ?? (async () => 127),

@@ -11,7 +11,7 @@ const programs = [
   ['docker run -it', `docker run -it --label ${label} busybox`],
   ['docker exec -it', 'docker exec -it shell'],
   ['shoal exec -it', `${cli} exec -it shell`],
-  ['shoal service exec -it', `${cli} service exec -it inner --`],
+  ['shoal service exec', `${cli} service exec inner --`],
   ['shoal service debug', `${cli} service debug inner --`],
 ] as const;
 

@@ -4,6 +4,7 @@ import { linesOf, path } from '#services/shared/client/api';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { type FormatFlags, formatOption } from '../../output/format-option.ts';
+import type { Console } from '../../terminal/console.ts';
 import { printTable } from '../../terminal/table.ts';
 import { addCopyFlags, type CopyFlags, copy } from '../container/copy.ts';
 import { addExecFlags, type ExecFlags, runCommand } from '../container/exec.ts';
@@ -30,6 +31,21 @@ export function readCommand<Flags extends object>(
   return { command, flags: { ...flags, ...rest.opts() } };
 }
 
+function addFlags(command: ShoalCommand): ShoalCommand {
+  return addExecFlags(command).option('-T, --no-tty', 'Give the command no terminal');
+}
+
+/**
+ * Implies `-it` only if no flag chooses the streams and none is redirected. So a command in a loop
+ * leaves the loop's input alone, and a terminal changes no output that is saved.
+ */
+function withTerminal(console: Console, flags: ExecFlags): ExecFlags {
+  const isChosen = [flags.interactive, flags.tty, flags.detach].some((flag) => flag !== undefined);
+  const isTerminal = console.hasKeyboard && console.showsErrors && console.size() !== undefined;
+  if (isChosen || !isTerminal || console.isInBackground()) return flags;
+  return { ...flags, interactive: true, tty: true };
+}
+
 function exec(
   context: Context,
   service: string,
@@ -37,9 +53,15 @@ function exec(
   flags: ExecFlags,
 ): Promise<void> {
   const url = path`/shoal/v1/services/${service}/exec`;
-  return runCommand<ExecJson>(context, url, command, flags, ({ Name, Node, Others }) => {
-    if (Others > 0) context.note(`in ${Name} on ${Node}\n`);
-  });
+  return runCommand<ExecJson>(
+    context,
+    url,
+    command,
+    withTerminal(context.console(), flags),
+    ({ Name, Node, Others }) => {
+      if (Others > 0) context.note(`in ${Name} on ${Node}\n`);
+    },
+  );
 }
 
 async function top(context: Context, service: string, options: readonly string[]): Promise<void> {
@@ -85,15 +107,16 @@ async function filesRoute(context: Context, service: string): Promise<string> {
 }
 
 export function addInsideCommands(service: ShoalCommand, context: Context): void {
-  addExecFlags(
+  addFlags(
     service
       .command('exec')
-      .description('Run a command inside a task, on any node')
+      .summary('Run a command inside a task, on any node')
+      .description('Run a command inside a task, on any node. At a terminal, -it is the default.')
       .argument('<service|task>', taskHelp),
   )
-    .examples('shoal service exec -it web sh', 'shoal service exec web.2 -- cat /etc/hosts')
+    .examples('shoal service exec web sh', 'shoal service exec web.2 -- cat /etc/hosts')
     .action((name: string, words: string[], given: ExecFlags, self: ShoalCommand) => {
-      const { command, flags } = readCommand(words, given, self, addExecFlags);
+      const { command, flags } = readCommand(words, given, self, addFlags);
       return exec(context, name, command, flags);
     });
   addCopyFlags(
