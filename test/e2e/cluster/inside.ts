@@ -46,6 +46,7 @@ export function insideContainers(): void {
     assert.deepEqual(nodes.sort(), ['m1', 'm2', 'w1']);
     const { stdout } = await lab.shoal('m1', 'service', 'stats', '--no-stream', service);
     assert.match(stdout, /^NAME .*PIDS\n(desk\.\d +[mw]\d +\d+\.\d\d% .* 1\n){3}$/);
+    assert.match(await lab.mustShoal('m1', 'stack stats --no-stream'), /^desk +3 +\d.* 3$/m);
   });
 
   test('port-forward → a client on a manager reaches a port of a task on another node', async (t) => {

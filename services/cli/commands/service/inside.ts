@@ -1,15 +1,16 @@
 /** `shoal service exec`, `top` and `stats`: work inside the tasks of a service, on any node. */
 import type { ChosenJson, ExecJson, StatsJson, TopJson } from '#services/shared/api-types/tasks';
-import { linesOf, path } from '#services/shared/client/api';
+import { path } from '#services/shared/client/api';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
-import { type FormatFlags, formatOption } from '../../output/format-option.ts';
+import { formatOption } from '../../output/format-option.ts';
 import type { Console } from '../../terminal/console.ts';
 import { printTable } from '../../terminal/table.ts';
 import { addCopyFlags, type CopyFlags, copy } from '../container/copy.ts';
 import { addExecFlags, type ExecFlags, runCommand } from '../container/exec.ts';
 import { type HistoryFlags, printUsageHistory } from '../container/usage-history.ts';
-import { clearScreen, usageHeads, usageRow } from '../container/usage-table.ts';
+import { usageHeads, usageRow } from '../container/usage-table.ts';
+import { type WatchFlags, watchUsage } from '../container/usage-watch.ts';
 
 export const taskHelp = 'A service, one slot of it (web.2), or a task ID';
 
@@ -78,24 +79,12 @@ async function top(context: Context, service: string, options: readonly string[]
   }
 }
 
-async function stats(
-  context: Context,
-  service: string,
-  { stream, format }: FormatFlags & { readonly stream: boolean },
-): Promise<void> {
-  const url = path`/shoal/v1/services/${service}/stats`;
-  const answer = await context.client().open('GET', url, { query: { stream: String(stream) } });
-  const isLive = stream && context.console().size() !== undefined;
-  for await (const line of linesOf(answer)) {
-    const { Tasks, Problems }: StatsJson = JSON.parse(line);
-    if (format === 'json') context.print(Tasks.map((task) => `${JSON.stringify(task)}\n`).join(''));
-    else {
-      const rows = Tasks.map(({ Name, Node, Usage }) => [Name, Node, ...usageRow(Usage)]);
-      if (isLive) context.print(clearScreen);
-      printTable(context, ['NAME', 'NODE', ...usageHeads], rows);
-    }
-    for (const problem of Problems) context.note(`${problem}\n`);
-  }
+function stats(context: Context, service: string, flags: WatchFlags): Promise<void> {
+  return watchUsage(context, path`/shoal/v1/services/${service}/stats`, {}, flags, {
+    heads: ['NAME', 'NODE', ...usageHeads],
+    itemsOf: ({ Tasks }: StatsJson) => Tasks,
+    rowOf: ({ Name, Node, Usage }) => [Name, Node, ...usageRow(Usage)],
+  });
 }
 
 /** Chooses a task once, so that all requests are about the same container. */
@@ -143,7 +132,7 @@ export function addInsideCommands(service: ShoalCommand, context: Context): void
     .option('--since <string>', 'Show samples from NATS since a timestamp or relative time (10m)')
     .option('--until <string>', 'Show samples from NATS before a timestamp or relative time')
     .examples('shoal service stats --no-stream web', 'shoal service stats --since 1h web.2')
-    .action((name: string, flags: HistoryFlags & { stream: boolean }) => {
+    .action((name: string, flags: HistoryFlags & WatchFlags) => {
       const isPast = flags.since !== undefined || flags.until !== undefined;
       return isPast ? printUsageHistory(context, name, flags) : stats(context, name, flags);
     });

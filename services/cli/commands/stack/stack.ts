@@ -19,6 +19,7 @@ export async function stackCommand(context: Context, args: readonly string[]): P
     ),
     adding(['copy'], async () => (await import('./copy.ts')).addCopyCommand),
     adding(['logs'], async () => (await import('./logs.ts')).addLogsCommand),
+    adding(['stats'], async () => (await import('./stats.ts')).addStatsCommand),
     adding(['history'], async () => (await import('./history.ts')).addHistoryCommand),
     adding(['output'], async () => (await import('./output.ts')).addOutputCommand),
     adding(['cancel'], async () => (await import('./cancel.ts')).addCancelCommand),

@@ -58,6 +58,7 @@ import { copyRoutes } from './stack/copies.ts';
 import { gitRoutes } from './stack/git.ts';
 import { recordRoutes } from './stack/records.ts';
 import { stackRoutes } from './stack/routes.ts';
+import { stackStatsRoutes } from './stack/stats.ts';
 import { takeoverRecordRoutes } from './takeover/records.ts';
 import { unsupportedRoutes } from './unsupported.ts';
 import { operationRoutes } from './volume-operations/operations.ts';
@@ -83,6 +84,7 @@ export const routeTable: Routes = withAudit([
   ...routeLogRoutes,
   ...taskRoutes,
   ...insideTaskRoutes,
+  ...stackStatsRoutes,
   ...oneOffRoutes,
   ...statusRoutes,
   ...alertRoutes,

@@ -34,6 +34,17 @@ function inState(state: TaskState, tasks: readonly PlacedTask[]): PlacedTask[] {
   );
 }
 
+/** All tasks that have a container, in a fixed order: those that run, and those that are starting. */
+export function placeActive(
+  tasks: readonly Task[],
+  nodes: ReadonlyMap<string, Node>,
+): PlacedTask[] {
+  const placed = tasks.map((task) => place(task, nodes));
+  return [TaskState.RUNNING, TaskState.STARTING]
+    .flatMap((state) => inState(state, placed))
+    .sort((a, b) => (a.task.id < b.task.id ? -1 : 1));
+}
+
 /** The version tells which task changed last, whatever the clocks of their nodes say. */
 function versionOf({ task }: PlacedTask): number {
   return task.meta?.version?.index ?? 0;

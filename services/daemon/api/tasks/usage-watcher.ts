@@ -1,4 +1,4 @@
-/** Collects what tasks on any nodes use, for `service stats`. Follows new and moved tasks. */
+/** Collects what tasks on any nodes use, for the `stats` commands. Follows new and moved tasks. */
 import { type Clock, sleep } from '#lib/clock';
 import { isShoalError, type ShoalError } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
@@ -33,7 +33,7 @@ interface NodeStream {
 
 /**
  * Yields a report each second, the first one when all nodes have answered or failed. Ends when the
- * service is removed.
+ * service or stack is removed.
  */
 export async function* watchTaskUsages(
   deps: UsageWatcherDeps,

@@ -127,12 +127,17 @@ export function reportJson({ tasks, problems }: UsageReport) {
   };
 }
 
-async function stats(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+/** Streams a line for each report about the tasks that `list` returns; one with `stream=false`. */
+export async function usageAnswer(
+  { clock, backend }: RouteDeps,
+  request: ApiRequest,
+  list: () => Promise<readonly PlacedTask[]>,
+  jsonOf: (report: UsageReport) => unknown,
+): Promise<Answer> {
   // Errors must come before the answer begins.
-  let first: readonly PlacedTask[] | undefined = await runningTasks(deps, request);
-  const { clock, backend } = deps;
+  let first: readonly PlacedTask[] | undefined = await list();
   const listTasks = async (): Promise<readonly PlacedTask[]> => {
-    const tasks = first ?? (await runningTasks(deps, request));
+    const tasks = first ?? (await list());
     first = undefined;
     return tasks;
   };
@@ -141,11 +146,15 @@ async function stats(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const isStream = request.text('stream') === '' || request.flag('stream');
   async function* lines(): AsyncGenerator<string> {
     for await (const report of reports) {
-      yield jsonLine(reportJson(report));
+      yield jsonLine(jsonOf(report));
       if (!isStream) return;
     }
   }
   return stream(lines());
+}
+
+function stats(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
+  return usageAnswer(deps, request, () => runningTasks(deps, request), reportJson);
 }
 
 /** The running task that `exec` chooses, for clients that need several requests. */
