@@ -93,6 +93,11 @@ export function coversHost(pattern: string, host: string): boolean {
   return pattern === host || (isWildcard(pattern) && pattern === wildcardOver(host));
 }
 
+/** Returns `timeMs` without parsing the rest; 0 for a damaged line. */
+export function timeOfLine(line: string): number {
+  return Number.parseInt(line.slice(1, 17), 10) || 0;
+}
+
 const quote = 34;
 
 /** Returns the host of the line that begins at `start`, without parsing the rest. */

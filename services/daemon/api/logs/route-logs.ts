@@ -3,6 +3,7 @@
 import type { Merge } from '#lib/merge/merge';
 import type { Client } from '#lib/rpc/types';
 import type { Commit } from '#manager/state/store/types';
+import { timeOfLine } from '#model/edge/access-line';
 import { outcomeTest } from '#model/edge/outcome-filter';
 import { runsShoald, supports } from '#model/levels/nodes';
 import type { AgentService, LogSelection } from '#proto/gen/shoal';
@@ -36,13 +37,19 @@ const present: LogTask = { id: '', nodeId: '', serviceId: '' };
 
 /**
  * How long the merge waits for a node's first match. A node sends nothing while it searches, which
- * takes seconds if its logs are full, and the tail is wrong if its matches come late.
+ * takes seconds if its logs are full, and matches that come late are out of order.
  */
 const searchMs = 60_000;
 
 interface AskedNode {
   readonly logs: NodeLogs;
   readonly tail: number | undefined;
+}
+
+/** Sorts, because a node sends the lines of other services while it still searches a large log. */
+function lastOf(lines: RouteLogLine[], count: number): RouteLogLine[] {
+  lines.sort((a, b) => timeOfLine(a.text) - timeOfLine(b.text));
+  return lines.slice(Math.max(0, lines.length - count));
 }
 
 export class RouteLogs {
@@ -105,7 +112,7 @@ export class RouteLogs {
       const ready: RouteLogLine[] = [];
       for (const { task: source, data, isNote } of entries) {
         if (source === present) {
-          ready.push(...(held?.splice(Math.max(0, held.length - tail)) ?? []));
+          ready.push(...lastOf(held ?? [], tail));
           held = undefined;
         } else if (isNote === true) {
           ready.push({ source, text: Buffer.from(data).toString().trimEnd(), isWarning: true });
@@ -115,7 +122,7 @@ export class RouteLogs {
           }
         }
       }
-      held?.splice(0, held.length - tail);
+      held &&= lastOf(held, tail);
       yield ready;
     }
     yield held ?? [];

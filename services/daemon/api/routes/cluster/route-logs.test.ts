@@ -31,7 +31,7 @@ interface LoggingNode {
 /** The harness's own nodes are Docker Engines. */
 class Swarm {
   readonly site: Site;
-  /** By name: the node sends no lines until this resolves. */
+  /** By service id: its lines are not found until this resolves. */
   readonly delays = new Map<string, Promise<void>>();
   readonly #t: TestContext;
   /** Readers that have not reached the end of their log. Time stands still for them. */
@@ -55,10 +55,10 @@ class Swarm {
     const { delays } = this;
     const { logs } = await openAccessLogs(this.#t, clock);
     let sent = 0;
-    async function* counted(batches: ReturnType<AccessLogs['read']>): typeof batches {
+    async function* counted(id: string, batches: ReturnType<AccessLogs['read']>): typeof batches {
       for await (const lines of batches) {
         for (const { moreLines = 0 } of lines) sent += 1 + moreLines;
-        await delays.get(name);
+        await delays.get(id);
         yield lines;
       }
     }
@@ -69,7 +69,7 @@ class Swarm {
         query.onCaughtUp?.(time);
       };
       const filter = level === ownLevel ? query.filter : undefined;
-      return counted(logs.read(id, { ...query, filter, onCaughtUp }, signal));
+      return counted(id, logs.read(id, { ...query, filter, onCaughtUp }, signal));
     };
     const link = new LocalLink(peer, clock);
     const handlers = routeLogCalls({ clock, accessLogs: { read } });
@@ -193,19 +193,24 @@ for (const level of [ownLevel, oldestLevel]) {
   });
 }
 
-test('route logs: a node searches for 10 s → its older match does not take the tail', async (t) => {
-  const swarm = new Swarm(t, await Site.start());
-  const [slow, fast] = [await swarm.addNode('slow'), await swarm.addNode('fast')];
-  const shop = await swarm.addService('shop', 'shop.test');
-  await slow.answer(shop, 500, 1);
-  await fast.answer(shop, 502, 1);
-  const search = Promise.withResolvers<void>();
-  swarm.delays.set('slow', search.promise);
-  const paths = swarm.paths('status=5xx&tail=1');
-  while (slow.sent() + fast.sent() < 2 && !t.signal.aborted) await settle();
-  await swarm.site.clock.advanceAsync(10_000);
-  search.resolve();
-  assert.deepEqual(await paths, ['/502-1']);
+test('route logs: a search takes 10 s → other nodes wait for it, and the tail has the newest match', async (t) => {
+  for (const [isSameNode, tail, expected] of [
+    [false, 'all', ['/500-1', '/502-1']],
+    [true, '1', ['/502-1']],
+  ] as const) {
+    const swarm = new Swarm(t, await Site.start());
+    const [a, b] = [await swarm.addNode('a'), await swarm.addNode('b')];
+    const large = await swarm.addService('shop', 'shop.test');
+    await a.answer(large, 500, 1);
+    await (isSameNode ? a : b).answer(await swarm.addService('blog', 'blog.test'), 502, 1);
+    const search = Promise.withResolvers<void>();
+    swarm.delays.set(large, search.promise);
+    const paths = swarm.paths(`status=5xx&tail=${tail}`);
+    while (a.sent() + b.sent() < 2 && !t.signal.aborted) await settle();
+    await swarm.site.clock.advanceAsync(10_000);
+    search.resolve();
+    assert.deepEqual(await paths, expected);
+  }
 });
 
 test('route logs: a node is down and one fails → the lines of the others, and warnings', async (t) => {
