@@ -6290,6 +6290,8 @@ export interface FollowedStack {
   readonly runningCommit: string;
   /** Only in responses: the last commit has ended without being deployed. */
   readonly isRetryable: boolean;
+  /** Only in responses: the last commit is OVERRIDDEN because a user has cancelled it. */
+  readonly isCancelled: boolean;
 }
 export declare const FollowedStack: MessageType<FollowedStack>;
 export declare function createFollowedStack(init?: Partial<FollowedStack>): FollowedStack;

@@ -17511,7 +17511,7 @@ export function readGitStatus(r, end) {
 export const GitStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.GitStatus', createGitStatus, writeGitStatus, readGitStatus);
 
 export function createFollowedStack(init) {
-  return { stack: '', id: '', spec: undefined, owner: '', principal: undefined, byAdmin: false, status: undefined, obstacle: '', asked: 0, answered: 0, openId: '', head: '', heldBy: '', runningCommit: '', isRetryable: false, ...init };
+  return { stack: '', id: '', spec: undefined, owner: '', principal: undefined, byAdmin: false, status: undefined, obstacle: '', asked: 0, answered: 0, openId: '', head: '', heldBy: '', runningCommit: '', isRetryable: false, isCancelled: false, ...init };
 }
 export function writeFollowedStack(m, w) {
   if (m.stack !== '') w.uint32(10).string(m.stack);
@@ -17529,6 +17529,7 @@ export function writeFollowedStack(m, w) {
   if (m.heldBy !== '') w.uint32(106).string(m.heldBy);
   if (m.runningCommit !== '') w.uint32(114).string(m.runningCommit);
   if (m.isRetryable !== false) w.uint32(120).bool(m.isRetryable);
+  if (m.isCancelled !== false) w.uint32(128).bool(m.isCancelled);
   return w;
 }
 export function readFollowedStack(r, end) {
@@ -17594,6 +17595,10 @@ export function readFollowedStack(r, end) {
       }
       case 15: {
         m.isRetryable = r.bool();
+        break;
+      }
+      case 16: {
+        m.isCancelled = r.bool();
         break;
       }
       default:

@@ -9,13 +9,14 @@ import { changeFollowed, reopen, supersedePush } from '#manager/sources/git/push
 import { departuresOf } from '#manager/state/history/deployments';
 import { isOpen } from '#manager/state/history/git-status';
 import { textFrom } from '#manager/state/history/logs/text';
-import { allDeployments, storedDeployments } from '#manager/state/history/records';
+import { allDeployments, deploymentWithId, storedDeployments } from '#manager/state/history/records';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { hasRole } from '#model/access/roles';
 import { followedStacks } from '#model/git/followed';
 import { gitLimits } from '#model/git/limits';
 import { programsFor, validateGitSpec } from '#model/git/spec';
 import {
+  DeploymentEnding,
   FollowedStack,
   type FollowStackRequest,
   GitSpec,
@@ -130,7 +131,10 @@ function listed(view: ReadTx, followed: FollowedStack): FollowedStack {
     : runningCommitOf(allDeployments(view, stack), departures);
   const { status: stored = GitStatus.create() } = followed;
   const isRetryable = !isOpen(stored) && stored.state !== GitStatusState.DEPLOYED;
-  return { ...followed, status, runningCommit, isRetryable };
+  const isCancelled =
+    stored.state === GitStatusState.OVERRIDDEN &&
+    deploymentWithId(view, stack, stored.deploymentId)?.ending === DeploymentEnding.CANCELLED;
+  return { ...followed, status, runningCommit, isRetryable, isCancelled };
 }
 
 /** Adds the end of the log to the status. Returns the status also if the log cannot be read. */

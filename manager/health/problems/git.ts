@@ -1,7 +1,8 @@
 /** Judges the stacks that follow a repository. Pure. */
 import { hint } from '#manager/health/explain/finding';
 import { ownerOf } from '#manager/sources/git/access';
-import { isOpen } from '#manager/state/history/git-status';
+import { isOpen, statusOf } from '#manager/state/history/git-status';
+import { allDeployments } from '#manager/state/history/records';
 import type { ReadTx } from '#manager/state/store/types';
 import { followedStacks } from '#model/git/followed';
 import {
@@ -21,8 +22,18 @@ function ofStack(stack: string): ProblemObject {
   return { objectType: 'stack', objectName: stack, stack };
 }
 
+/** A commit that a user has ended proves nothing, so the last failure or success still counts. */
+function judgedStatus(view: ReadTx, followed: FollowedStack): GitStatus {
+  const { stack, status = GitStatus.create() } = followed;
+  if (status.state !== State.OVERRIDDEN) return status;
+  const last = allDeployments(view, stack)
+    .flatMap((record) => (record.push ? statusOf(record, true) : []))
+    .findLast(({ state }) => state === State.FAILED || state === State.DEPLOYED);
+  return last ?? status;
+}
+
 /** One problem lasts from a bad commit to the next good one. */
-function judgeCommit({ stack, status = GitStatus.create() }: FollowedStack): Symptom | undefined {
+function judgeCommit(stack: string, status: GitStatus): Symptom | undefined {
   const { state, error, warnings } = status;
   const [id, commit] = [ids.commit(stack), status.commit.slice(0, commitDigits)];
   if (isOpen(status)) return undecided(id);
@@ -67,6 +78,6 @@ function judgeRepository(view: ReadTx, followed: FollowedStack): Symptom | undef
 export function judgeFollowedStacks(view: ReadTx): Symptom[] {
   return followedStacks
     .all(view)
-    .flatMap((one) => [judgeCommit(one), judgeRepository(view, one)])
+    .flatMap((one) => [judgeCommit(one.stack, judgedStatus(view, one)), judgeRepository(view, one)])
     .filter((found) => found !== undefined);
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { context, createFixture } from '#manager/control/testing/fixture';
+import { judgeFollowedStacks } from '#manager/health/problems/git';
 import { unnumberedMax } from '#manager/state/history/limits';
 import { gitLimits } from '#model/git/limits';
 import { lastingPrefix } from '#model/updates/deployment';
@@ -165,4 +166,27 @@ test('stack follow: a ref that the repository lacks → the earlier settings sta
   };
   await assert.rejects(control.followStack(request, context), /keeps its settings/);
   assert.equal(world.shop.spec?.ref, '');
+});
+
+test('pushes: a commit is cancelled → says so, and the problem of a failed one stays', async () => {
+  const world = await following();
+  const cancel = async (): Promise<unknown> => {
+    await world.control.cancelDeployment({ stack: 'shop', id: '' }, context);
+    await world.pass(0);
+    return [(await world.shown()).isCancelled, world.problems];
+  };
+  assert.deepEqual(await cancel(), [true, []]);
+  await world.sync();
+  await world.end('failed');
+  assert.equal((await world.shown()).isCancelled, false);
+  world.head = second;
+  await world.pass();
+  assert.deepEqual(await cancel(), [true, ['commit-failed']]);
+  const [{ problem } = {}] = judgeFollowedStacks(world.fixture.store.view);
+  assert.equal(problem?.cause, `commit ${first.slice(0, 12)} has failed: why`);
+  await world.sync();
+  await world.end('deployed');
+  world.head = first;
+  await world.pass();
+  assert.deepEqual(await cancel(), [true, []]);
 });

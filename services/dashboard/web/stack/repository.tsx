@@ -21,19 +21,24 @@ const tones: Readonly<Record<FollowedStackJson['State'], Tone>> = {
   overridden: 'idle',
 };
 
-function resultOf({ State, Syncing, Obstacle }: FollowedStackJson): Health {
+function resultOf({ State, Syncing, Obstacle, Cancelled }: FollowedStackJson): Health {
   if (Syncing && State !== 'deploying') return { label: 'Syncing', tone: 'busy' };
   if (Obstacle) return { label: 'Cannot sync', tone: 'warn' };
-  return { label: capitalized(State), tone: tones[State] };
+  return { label: Cancelled ? 'Cancelled' : capitalized(State), tone: tones[State] };
 }
 
 export function LastCommit({ followed }: OfFollowed): VNode {
-  const { URL, Ref, Commit, Subject } = followed;
+  const { URL, Ref, Commit, Subject, RunningCommit } = followed;
   return (
     <span class="row links">
       <span title={URL}>{Ref || 'default branch'}</span>
       {Commit && <code title={Subject}>{shortCommit(Commit)}</code>}
       <Badge {...resultOf(followed)} />
+      {RunningCommit !== '' && RunningCommit !== Commit && (
+        <span class="muted">
+          runs <code>{shortCommit(RunningCommit)}</code>
+        </span>
+      )}
     </span>
   );
 }

@@ -54,6 +54,8 @@ function followedJson(followed: FollowedStack) {
     NextCommit: followed.openId && followed.head !== status.commit ? followed.head : '',
     /** Whether the commit has ended without being deployed, so that a sync tries it again. */
     Retryable: followed.isRetryable,
+    /** Whether the state is `overridden` because a user has cancelled the commit. */
+    Cancelled: followed.isCancelled,
     UpdatedAt: status.updatedAt ? rfc3339(status.updatedAt) : '',
     Error: status.error,
     Warnings: status.warnings,
