@@ -115,7 +115,9 @@ export function ServiceRoutes({ services }: OfServices): VNode {
   const filters = encodeURIComponent(JSON.stringify({ service: services.map(({ ID }) => ID) }));
   const { value, error } = usePolled<RoutesJson>(`/shoal/v1/routes?filters=${filters}`, refreshMs);
   if (value === undefined) return <Pending error={error} />;
-  return <RouteTable {...value} empty={<Empty>No routes to show.</Empty>} />;
+  // An empty filter selects all routes.
+  const routes = services.length > 0 ? value.Routes : [];
+  return <RouteTable Routes={routes} empty={<Empty>No routes to show.</Empty>} />;
 }
 
 export function RoutesPage(): VNode {
