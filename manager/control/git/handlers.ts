@@ -9,7 +9,11 @@ import { changeFollowed, reopen, supersedePush } from '#manager/sources/git/push
 import { departuresOf } from '#manager/state/history/deployments';
 import { isOpen } from '#manager/state/history/git-status';
 import { textFrom } from '#manager/state/history/logs/text';
-import { allDeployments, deploymentWithId, storedDeployments } from '#manager/state/history/records';
+import {
+  allDeployments,
+  deploymentWithId,
+  storedDeployments,
+} from '#manager/state/history/records';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { hasRole } from '#model/access/roles';
 import { followedStacks } from '#model/git/followed';
