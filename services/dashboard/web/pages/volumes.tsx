@@ -156,10 +156,10 @@ function TargetTable({ targets }: { readonly targets: readonly BackupTargetJson[
             {URL && <p class="detail">{URL}</p>}
           </div>
         ),
+        'Cluster state': ({ LastStateBackup }) => <LastBackup backup={LastStateBackup} />,
         State: (target) => (
           <State health={targetHealth(cluster.problems, target)} text={target.Warning} />
         ),
-        'Cluster state': ({ LastStateBackup }) => <LastBackup backup={LastStateBackup} />,
       }}
     />
   );
