@@ -7,9 +7,15 @@ export interface TextLine {
 }
 
 export interface LogLine extends TextLine {
+  /** With nanoseconds, in a form that sorts as text. */
+  readonly time: string;
   readonly timeMs: number;
   readonly taskId: string;
+  /** The name of a task that the swarm no longer lists; otherwise empty. */
+  readonly source: string;
   readonly isError: boolean;
+  /** It is no output of a task, but says what the answer lacks. */
+  readonly isNote: boolean;
 }
 
 /** Longer lines are cut, because their layout would stall the page. */
@@ -62,11 +68,17 @@ export class LogParser {
 
   #parse(line: string, isError: boolean): LogLine {
     const [prefix = '', time = '', details = ''] = /^(\d\S+) (com\.docker\S+) /.exec(line) ?? [];
+    const values = new URLSearchParams(details.replaceAll(',', '&'));
+    const detail = (name: string): string => values.get(`com.docker.swarm.${name}`) ?? '';
+    const service = detail('service.name');
     return {
       number: this.#count++,
+      time,
       timeMs: Date.parse(time),
-      taskId: /\.task\.id=(\w+)/.exec(details)?.[1] ?? '',
+      taskId: detail('task.id'),
+      source: service && `${service}.${Number(detail('task.slot')) || detail('node.name')}`,
       isError,
+      isNote: detail('note') === '1',
       text: plainLine(line.slice(prefix.length)),
     };
   }

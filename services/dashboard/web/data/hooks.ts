@@ -36,7 +36,7 @@ export function useRedraw(): () => void {
 }
 
 /** Starts `loop` again when the inputs change. It may reject only because its signal has aborted. */
-function useLoop(loop: (signal: AbortSignal) => Promise<void>, inputs: Inputs): void {
+export function useLoop(loop: (signal: AbortSignal) => Promise<void>, inputs: Inputs): void {
   useEffect(() => {
     const stop = new AbortController();
     ignoreRejection(loop(stop.signal));

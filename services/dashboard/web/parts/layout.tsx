@@ -144,12 +144,13 @@ export function Facts({ of }: { readonly of: Readonly<Record<string, ComponentCh
   );
 }
 
-export function NotFound({ what }: { readonly what: string }): VNode {
+/** The children replace the link to the cluster. */
+export function NotFound({ what, children }: Parent & { readonly what: string }): VNode {
   return (
     <>
       <PageHead title="Not found" />
       <Empty>
-        There is no {what}. <a href="#/cluster">Back to the cluster</a>
+        There is no {what}. {children ?? <a href="#/cluster">Back to the cluster</a>}
       </Empty>
     </>
   );

@@ -1,15 +1,21 @@
 /** Shows a part of a log, and searches all of it. It follows the end until the user moves away. */
 import type { VNode } from 'preact';
-import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { TextLine } from '../../model/log-parser.ts';
 import { counted, matches } from '../../model/text.ts';
-import { Filter, Notice, type Parent } from './layout.tsx';
+import { Notice, type Parent } from './layout.tsx';
 
 const shownLinesMax = 500;
 /** Within this distance from the end, the view follows new lines. */
 const endPixels = 24;
 
-interface Props<Line> extends Parent {
+export interface OfQuery {
+  /** Only the lines with all its words are shown. */
+  readonly query: string;
+  onQuery(query: string): void;
+}
+
+interface Props<Line> extends Parent, OfQuery {
   /** Another name lets go of the held lines. */
   readonly name: string;
   readonly lines: readonly Line[];
@@ -23,6 +29,8 @@ interface Held<Line> {
   readonly lines: readonly Line[];
   /** The index of the matching line in the middle of the view. Without it, the last are shown. */
   readonly at?: number;
+  /** What the lines were matched with. */
+  readonly query: string;
 }
 
 function button(label: string, onClick: () => void, style?: string): VNode {
@@ -33,12 +41,38 @@ function button(label: string, onClick: () => void, style?: string): VNode {
   );
 }
 
-interface ScreenProps extends Parent {
-  readonly held: Held<TextLine> | undefined;
-  onScrollUp(): void;
+export function showOpenLog(): void {
+  document.querySelector('.log-panel')?.scrollIntoView({ block: 'nearest' });
 }
 
-function Screen({ held, onScrollUp, children }: ScreenProps): VNode {
+/**
+ * A log with its controls. It scrolls into the window, and stays there while the parts above it load,
+ * until the user does something.
+ */
+export function LogPanel({ children }: Parent): VNode {
+  useEffect(() => {
+    const observer = new ResizeObserver(showOpenLog);
+    const over = new AbortController();
+    const stop = (): void => {
+      observer.disconnect();
+      over.abort();
+    };
+    observer.observe(document.body);
+    for (const name of ['pointerdown', 'wheel', 'keydown'])
+      addEventListener(name, stop, { signal: over.signal });
+    return stop;
+  }, []);
+  return <section class="column log-panel">{children}</section>;
+}
+
+interface ScreenProps extends Parent {
+  /** When it changes, the view moves to the current line or to the end. */
+  readonly position: unknown;
+  readonly isAtEnd: boolean;
+  onScrollUp?(): void;
+}
+
+export function Screen({ position, isAtEnd, onScrollUp, children }: ScreenProps): VNode {
   const view = useRef<HTMLDivElement>(null);
   const followedTop = useRef(0);
   useLayoutEffect(() => {
@@ -46,11 +80,11 @@ function Screen({ held, onScrollUp, children }: ScreenProps): VNode {
     if (screen === null) return;
     const line = screen.querySelector<HTMLElement>('[aria-current=true]');
     if (line !== null) screen.scrollTop = line.offsetTop - screen.clientHeight / 2;
-    if (held === undefined) screen.scrollTop = screen.scrollHeight;
+    if (isAtEnd) screen.scrollTop = screen.scrollHeight;
     followedTop.current = screen.scrollTop;
-  }, [held ?? children]);
+  }, [position]);
   const onScroll = (): void => {
-    if (!held && (view.current?.scrollTop ?? 0) < followedTop.current - endPixels) onScrollUp();
+    if (isAtEnd && (view.current?.scrollTop ?? 0) < followedTop.current - endPixels) onScrollUp?.();
   };
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
@@ -62,16 +96,19 @@ function Screen({ held, onScrollUp, children }: ScreenProps): VNode {
 
 /** The children are further controls. */
 export function LogView<Line extends TextLine>(props: Props<Line>): VNode {
-  const { isGrowing, draw } = props;
-  const [query, setQuery] = useState('');
+  const { isGrowing, draw, query, onQuery } = props;
   const [held, setHeld] = useState<Held<Line> | undefined>(undefined);
   useLayoutEffect(() => setHeld(undefined), [props.name]);
   // A log that has ended must not seem to end where it was held.
   const lines = isGrowing && held ? held.lines : props.lines;
   const goTo = (at: number, filter: string = query): void => {
-    setQuery(filter);
-    setHeld({ lines, at });
+    onQuery(filter);
+    setHeld({ lines, at, query: filter });
   };
+  // A log that does not move shows the first match of a new query.
+  useLayoutEffect(() => {
+    if (held ? held.query !== query : !isGrowing && query !== '') goTo(0);
+  }, [query]);
   const shown = useMemo(() => {
     if (lines.length === 0) return <p>{isGrowing ? 'Waiting for output…' : 'No output.'}</p>;
     const found = lines.filter(({ text }) => matches(query, text));
@@ -92,20 +129,18 @@ export function LogView<Line extends TextLine>(props: Props<Line>): VNode {
       </>
     );
   }, [lines, query, held, isGrowing, draw]);
-  const hold = (): void => setHeld({ lines });
-  const search = (text: string): void => (held || !isGrowing ? goTo(0, text) : setQuery(text));
+  const hold = (): void => setHeld({ lines, query });
   return (
     <>
       <div class="row">
         {props.children}
-        <Filter label="Filter lines" value={query} onChange={search} />
         {button('Start', () => goTo(0))}
         {isGrowing && !held
           ? button('Pause', hold)
           : button(isGrowing ? 'Follow' : 'End', () => setHeld(undefined), held && 'primary')}
       </div>
       <Notice>{props.error}</Notice>
-      <Screen held={held} onScrollUp={hold}>
+      <Screen position={held ?? shown} isAtEnd={held === undefined} onScrollUp={hold}>
         {shown}
       </Screen>
     </>

@@ -10,13 +10,13 @@ import { RouteLinks, ServiceRoutes } from '../pages/routes.tsx';
 import { modeText } from '../pages/services.tsx';
 import { backupFact, useBackups } from '../parts/backups.tsx';
 import { DayCharts } from '../parts/day-charts.tsx';
-import { Facts, NotFound, Notice, PageHead, Tabs } from '../parts/layout.tsx';
+import { Facts, Notice, PageHead, Tabs } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
 import { Badge, Due, type OfService, Progress } from '../parts/status.tsx';
 import { TaskTable } from '../parts/task-table.tsx';
 import { ServiceActions } from './actions.tsx';
 import { History } from './history.tsx';
-import { ServiceLogs } from './logs.tsx';
+import { Missing, ServiceLogs } from './logs.tsx';
 import { Reasons } from './reasons.tsx';
 import { Release } from './release.tsx';
 import { Settings } from './settings.tsx';
@@ -62,7 +62,8 @@ interface ServicePageProps {
 export function ServicePage({ name, tab, taskId }: ServicePageProps): VNode {
   const { cluster, user } = useLive();
   const service = cluster.list('service').find(({ Name }) => Name === name);
-  if (service === undefined) return <NotFound what={`service "${name}"`} />;
+  if (service === undefined)
+    return <Missing kind="service" name={name} path={`/services/${encodeURIComponent(name)}`} />;
   const health = serviceHealth(cluster, service);
   const { Release: release } = service;
   const offered = tabs

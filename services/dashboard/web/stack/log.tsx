@@ -1,12 +1,13 @@
 /** The log of one deployment, live and afterwards. */
 import type { VNode } from 'preact';
-import { useMemo } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { type CollectedLog, emptyLog, extended } from '../../model/deployment-log.ts';
 import type { TextLine } from '../../model/log-parser.ts';
 import { get } from '../data/api.ts';
 import { useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
-import { LogView } from '../parts/log-view.tsx';
+import { Filter } from '../parts/layout.tsx';
+import { LogPanel, LogView } from '../parts/log-view.tsx';
 import { stackPath } from './data.ts';
 
 interface Props {
@@ -34,5 +35,12 @@ export function DeploymentLog({ stack, id, isUnderWay }: Props): VNode {
   };
   const { lines, isGrowing } = kept.log;
   const { error } = useLoad(load, path, [(isGrowing || isUnderWay) && managers]);
-  return <LogView name={path} lines={lines} isGrowing={isGrowing} error={error} draw={draw} />;
+  const [query, setQuery] = useState('');
+  return (
+    <LogPanel>
+      <LogView name={path} {...{ lines, isGrowing, error, draw, query }} onQuery={setQuery}>
+        <Filter label="Filter lines" value={query} onChange={setQuery} />
+      </LogView>
+    </LogPanel>
+  );
 }

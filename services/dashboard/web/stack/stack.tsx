@@ -16,10 +16,10 @@ import { membersOf } from '../pages/stacks.tsx';
 import { Volumes } from '../pages/volumes.tsx';
 import { backupFact, useBackups } from '../parts/backups.tsx';
 import { CopyOf, useCopies } from '../parts/copies.tsx';
-import { Facts, NotFound, PageHead, Pending, Tabs } from '../parts/layout.tsx';
+import { Facts, PageHead, Pending, Tabs } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
 import { Badge } from '../parts/status.tsx';
-import { Logs } from '../service/logs.tsx';
+import { Logs, Missing } from '../service/logs.tsx';
 import { SyncActions } from './actions.tsx';
 import { type OfStack, type Stack, stackPath, useFollowed, useHistory } from './data.ts';
 import { Deployments } from './deployments.tsx';
@@ -55,12 +55,14 @@ export function StackPage({ name, tab, deploymentId }: Props): VNode {
   const { value, error } = useHistory(name, services);
   const repositories = useFollowed();
   const backups = backupFact(cluster.problems, volumesOfServices(useBackups(), services));
+  const path = stackPath(name);
   const copy = useCopies().get(name);
   const followed = repositories.value?.get(name);
   const stack: Stack = { name, followed, history: value?.Deployments ?? [] };
   if (services.length + stack.history.length === 0 && followed === undefined) {
     const isKnown = (repositories.value ?? repositories.error) && (value ?? error);
-    return isKnown ? <NotFound what={`stack "${name}"`} /> : <Pending error={undefined} />;
+    if (!isKnown) return <Pending error={undefined} />;
+    return <Missing kind="stack" name={name} path={path} />;
   }
   const shown = tabs.includes(tab) ? tab : 'services';
   const pending = value === undefined && <Pending error={error} />;
@@ -90,7 +92,9 @@ export function StackPage({ name, tab, deploymentId }: Props): VNode {
         </>
       )}
       {shown === 'deployments' && (pending || <DeploymentsTab stack={stack} id={deploymentId} />)}
-      {shown === 'logs' && <Logs path={stackPath(name)} services={services} />}
+      {shown === 'logs' && (
+        <Logs page={href('stacks', name, 'logs')} path={path} live={{ path, services }} />
+      )}
       {shown === 'routes' && <ServiceRoutes services={services} />}
       {shown === 'volumes' && <Volumes stack={name} />}
       {shown === 'resources' && (

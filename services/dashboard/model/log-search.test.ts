@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { frame } from '#services/daemon/api/http/frames';
+import { type LogLine, LogParser } from './log-parser.ts';
+import {
+  addressOf,
+  around,
+  aroundLines,
+  earlierSearch,
+  foundLinesMax,
+  nothingFound,
+  piecesOf,
+  type Search,
+  searchOf,
+  stepsOf,
+  withLines,
+} from './log-search.ts';
+
+const dayMs = 86_400_000;
+const search: Search = { text: 'a+b & #c?/%', period: '3d', untilMs: undefined, atMs: undefined };
+
+function line(timeMs: number, text = '', details = 'task.id=t1'): LogLine {
+  const named = details.replaceAll(/(^|,)/g, '$1com.docker.swarm.');
+  const bytes = Buffer.from(`${new Date(timeMs).toISOString()} ${named} ${text}\n`);
+  const [parsed] = new LogParser(true).push(frame('stderr', bytes));
+  assert.ok(parsed);
+  return parsed;
+}
+
+const queriesOf = (of: Search): Record<string, string>[] =>
+  stepsOf(of, 10 * dayMs).map(({ query }) => Object.fromEntries(new URLSearchParams(query)));
+
+test('log search: any text → survives its address; a broken address → a usual search', () => {
+  for (const one of [search, { ...search, text: '', untilMs: 5, atMs: 7 }]) {
+    const [, query] = addressOf('#/stacks/shop/logs', one).split('?');
+    assert.deepEqual(searchOf(new URLSearchParams(query)), one);
+  }
+  assert.equal(searchOf(new URLSearchParams('')), undefined);
+  const broken = searchOf(new URLSearchParams('q=x&last=constructor&at=1e99&until=-1'));
+  assert.deepEqual(broken, { ...search, text: 'x', period: '1d' });
+});
+
+test('log search: a text and a period → asks the nodes, also for earlier tasks', () => {
+  assert.deepEqual(queriesOf(search), [
+    {
+      earlier: '1',
+      archived: 'lost',
+      since: new Date(7 * dayMs).toISOString(),
+      tail: String(foundLinesMax + 1),
+      grep: search.text,
+      'ignore-case': '1',
+    },
+  ]);
+});
+
+test('log search: a slow node, and too many lines → the newest of all, and a way to the others', () => {
+  const first = withLines(nothingFound, [line(30), line(40)], 3);
+  assert.equal(withLines(first, [line(10)], 3).hasMore, false);
+  const found = withLines(withLines(first, [line(10), line(35)], 3), [], 3);
+  assert.deepEqual([found.lines.map(({ timeMs }) => timeMs), found.hasMore], [[30, 35, 40], true]);
+  assert.equal(queriesOf(earlierSearch(search, found))[0]?.until, new Date(30).toISOString());
+  const burst = withLines(nothingFound, [line(30), line(30)], 1);
+  assert.equal(earlierSearch(search, burst).untilMs, 29);
+});
+
+test('log search: notes → apart from the lines, once each, and never pushed out', () => {
+  const note = line(1, 'w1 is down', 'node.id=,task.id=,note=1');
+  const quoting = line(2, 'com.docker.swarm.note=1');
+  const { lines, notes } = withLines(nothingFound, [note, note, quoting], 1);
+  assert.deepEqual([lines, notes], [[quoting], ['w1 is down']]);
+});
+
+test('log search: a task that the swarm no longer lists → named by its details', () => {
+  const sourceOf = (slot: number): string =>
+    line(1, '', `task.id=t1,node.name=w%2C1,service.name=shop_web,task.slot=${slot}`).source;
+  assert.deepEqual([sourceOf(2), sourceOf(0)], ['shop_web.2', 'shop_web.w,1']);
+});
+
+test('log search: marks → plain text in any case, of a bounded number, and nothing is lost', () => {
+  assert.deepEqual(piecesOf('İ (A+b) aab (a+B)', '(a+b)'), ['İ ', '(A+b)', ' aab ', '(a+B)', '']);
+  const pieces = piecesOf('x-'.repeat(2_000), 'x');
+  assert.ok(pieces.length < 50 && pieces.every((piece, at) => (piece === 'x') === (at % 2 === 1)));
+  assert.equal(pieces.join(''), 'x-'.repeat(2_000));
+});
+
+test('log search: a match among many lines of its time → is read, and is in the middle', () => {
+  const [before, after] = queriesOf({ ...search, atMs: dayMs });
+  assert.equal(Date.parse(before?.until ?? '') + 1, Date.parse(after?.since ?? ''));
+  assert.deepEqual([before?.grep, after?.grep], [undefined, undefined]);
+  const many = (timeMs: number): LogLine[] => Array.from({ length: 300 }, () => line(timeMs));
+  const isEnough = (lines: LogLine[]): boolean | undefined =>
+    stepsOf({ ...search, atMs: dayMs }, 0)[1]?.isEnough?.({ ...nothingFound, lines });
+  const all = [...many(dayMs), line(dayMs, 'Error'), ...many(dayMs + 1)];
+  assert.deepEqual([isEnough(many(dayMs)), isEnough(all)], [false, true]);
+  const { lines, match } = around(all, 'error', dayMs);
+  assert.deepEqual([lines.length, lines[aroundLines]], [2 * aroundLines + 1, match]);
+  assert.equal(match?.text, 'Error');
+});
