@@ -10,7 +10,7 @@ import { Cluster } from './cluster.ts';
 import { eventText, objectName } from './events.ts';
 import { serviceHealth, swarmState } from './health.ts';
 import { LogParser, lineCharsMax } from './log-parser.ts';
-import { isPresent, moveText, sideText } from './tasks.ts';
+import { isPresent, lastFailedOf, mayHaveSecrets, moveText, sideText } from './tasks.ts';
 import { ageText, bytesText, shortImage } from './text.ts';
 import { chartsOf, currentUse, usagePoint } from './usage.ts';
 import { isOfStack } from './volumes.ts';
@@ -90,11 +90,37 @@ describe('dashboard: state of a service', () => {
   });
 });
 
+describe('dashboard: the last lines of a crash', () => {
+  const quoted = (...tasks: readonly Partial<TaskRow>[]): number | undefined =>
+    lastFailedOf(clusterOf({}, tasks), 'web')?.Since;
+  const failed = (Since: number, more: Partial<TaskRow> = {}) => ({
+    State: 'failed',
+    Since,
+    ...more,
+  });
+
+  it('several tasks have ended → the newest failure that can be read', () => {
+    const ended = { State: 'complete', Since: 4 };
+    assert.equal(quoted(failed(2), failed(1), failed(3, { NodeID: 'down' }), ended, {}), 2);
+    assert.equal(quoted(failed(1, { Outdated: true }), ended), 4);
+    assert.equal(quoted(failed(1, { Outdated: true }), {}), 1);
+    assert.equal(quoted({ State: 'rejected' }), undefined);
+  });
+
+  it('an object that the user cannot see, or an earlier spec → may be a secret', () => {
+    const cluster = clusterOf({ Uses: ['one'] }, []);
+    assert.equal(mayHaveSecrets(cluster, taskRow('t')), true);
+    cluster.apply({ Rows: { config: byId([{ ID: 'one', Name: '', Stack: '', CreatedAt: 0 }]) } });
+    assert.equal(mayHaveSecrets(cluster, taskRow('t')), false);
+    assert.equal(mayHaveSecrets(cluster, taskRow('t', { Outdated: true })), true);
+  });
+});
+
 describe('dashboard: log parser', () => {
+  const time = '1970-01-01T00:00:01.000000000Z';
+  const common = { time, timeMs: 1000, taskId: 't1', source: '', isNote: false };
   const line = (text: string): Buffer =>
-    Buffer.from(
-      `1970-01-01T00:00:01.000000000Z com.docker.swarm.node.id=n,com.docker.swarm.task.id=t1 ${text}\r\n`,
-    );
+    Buffer.from(`${time} com.docker.swarm.node.id=n,com.docker.swarm.task.id=t1 ${text}\r\n`);
 
   for (const isFramed of [true, false]) {
     it(`${isFramed ? 'frames' : 'raw lines'} cut at any byte → the same lines`, () => {
@@ -107,8 +133,8 @@ describe('dashboard: log parser', () => {
         assert.deepEqual(
           [...parser.push(bytes.subarray(0, cut)), ...parser.push(bytes.subarray(cut))],
           [
-            { number: 0, timeMs: 1000, taskId: 't1', isError: false, text: '  größe 日本' },
-            { number: 1, timeMs: 1000, taskId: 't1', isError: isFramed, text: 'red' },
+            { ...common, number: 0, isError: false, text: '  größe 日本' },
+            { ...common, number: 1, isError: isFramed, text: 'red' },
           ],
         );
       }

@@ -92,6 +92,24 @@ function compareAge(a: TaskRow, b: TaskRow): number {
     : a.Since - b.Since;
 }
 
+/** The newest task that has failed or, in a loop of clean exits, has ended. Its node must be up. */
+export function lastFailedOf(cluster: Cluster, serviceId: string): TaskRow | undefined {
+  const tasks = cluster.tasksByService
+    .get(serviceId)
+    .filter(({ NodeID }) => cluster.rows.node.get(NodeID)?.State === 'ready')
+    .sort(compareAge);
+  const current = tasks.filter(({ Outdated }) => !Outdated);
+  const last = (among: readonly TaskRow[], state: string): TaskRow | undefined =>
+    among.findLast(({ State }) => State === state);
+  return last(current, 'failed') ?? last(current, 'complete') ?? last(tasks, 'failed');
+}
+
+/** The user may not see all secrets, and the row of the service has only the current spec. */
+export function mayHaveSecrets({ rows }: Cluster, { ServiceID, Outdated }: TaskRow): boolean {
+  const isHarmless = (id: string): boolean => rows.network.has(id) || rows.config.has(id);
+  return Outdated === true || rows.service.get(ServiceID)?.Uses.every(isHarmless) !== true;
+}
+
 /** By name, and within a slot the newest first. */
 export function sortTasks(cluster: Cluster, tasks: readonly TaskRow[]): TaskRow[] {
   const byName = (kind: 'service' | 'node', a: string, b: string): number =>

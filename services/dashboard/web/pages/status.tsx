@@ -46,7 +46,7 @@ export function StatusPage(): VNode {
         <h2>{title}</h2>
         <p>{text}</p>
       </div>
-      <ProblemCards problems={problems.all} />
+      <ProblemCards problems={problems.all} hasQuotes />
       {unsettled.length > 0 && <Attention services={unsettled} />}
       <Totals />
       <Advice problems={value?.Advice ?? []} />

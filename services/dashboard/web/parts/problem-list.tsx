@@ -5,7 +5,9 @@ import type { SwarmProblemJson } from '#services/shared/api-types/status';
 import { lastFailure } from '../../model/deployments.ts';
 import {
   groupsOf,
+  isExplainedByLog,
   isOfCommit,
+  isOfCrash,
   kindText,
   type Problems,
   severityHealth,
@@ -13,10 +15,14 @@ import {
 import { capitalized, numberText } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
+import { LastLines } from './last-lines.tsx';
+import { showOpenLog } from './log-view.tsx';
 import { Age, Badge } from './status.tsx';
 
 /** Of groups, and of the problems in a group. A button adds as many again. */
 const pageSize = 50;
+/** Each quote costs a request for each crash, and all tabs share six connections. */
+const openQuotesMax = 3;
 
 function linkOf({ Object: { Type, Name }, NodeID = '' }: SwarmProblemJson): string {
   if (Type === 'node') return href('nodes', NodeID);
@@ -26,8 +32,20 @@ function linkOf({ Object: { Type, Name }, NodeID = '' }: SwarmProblemJson): stri
   return href(Type === 'volume' || Type === 'backup-target' ? 'volumes' : 'cluster');
 }
 
-function Problem({ problem }: { readonly problem: SwarmProblemJson }): VNode {
-  const { Object: object, Kind, Since, Cause, Remedy, Command } = problem;
+interface Quoting {
+  /** The problems whose last lines are shown without a click. If absent, none has such lines. */
+  readonly quoted?: Problems | undefined;
+}
+
+function useLogLink(problem: SwarmProblemJson): string | undefined {
+  const service = useLive().cluster.rows.service.get(problem.ServiceID ?? '');
+  if (isOfCommit(problem)) return href('stacks', problem.Object.Name, 'deployments', lastFailure);
+  return service && isExplainedByLog(problem) ? href('services', service.Name, 'logs') : undefined;
+}
+
+function Problem({ problem, quoted }: Quoting & { readonly problem: SwarmProblemJson }): VNode {
+  const { Object: object, Kind, Since, Cause, Remedy, Command, ServiceID = '' } = problem;
+  const log = useLogLink(problem);
   return (
     <article class="listed" data-kind={Kind}>
       <Badge {...severityHealth(problem)} />
@@ -48,9 +66,14 @@ function Problem({ problem }: { readonly problem: SwarmProblemJson }): VNode {
           )}
         </p>
         <p class="cause">{Cause}</p>
-        {isOfCommit(problem) && (
+        {quoted && isOfCrash(problem) && (
+          <LastLines serviceId={ServiceID} isOpen={quoted.includes(problem)} />
+        )}
+        {log && (
           <p class="row remedy">
-            <a href={href('stacks', object.Name, 'deployments', lastFailure)}>Read its log</a>
+            <a href={log} onClick={showOpenLog}>
+              {isOfCommit(problem) ? 'Read its log' : 'Open its log'}
+            </a>
           </p>
         )}
         {!isOfCommit(problem) && Remedy + Command !== '' && (
@@ -78,10 +101,13 @@ function Paged<T>({ items, draw }: { readonly items: readonly T[]; draw(item: T)
   );
 }
 
-function Group({ problems }: { readonly problems: Problems }): VNode {
+function Group({ problems, quoted }: OfProblems & Quoting): VNode {
   return (
     <div class="card group">
-      <Paged items={problems} draw={(one) => <Problem key={one.ID} problem={one} />} />
+      <Paged
+        items={problems}
+        draw={(one) => <Problem key={one.ID} problem={one} quoted={quoted} />}
+      />
     </div>
   );
 }
@@ -91,12 +117,19 @@ interface OfProblems {
 }
 
 /** Draws nothing without problems. */
-export function ProblemCards({ problems }: OfProblems): VNode | null {
+export function ProblemCards({
+  problems,
+  hasQuotes,
+}: OfProblems & { readonly hasQuotes?: true }): VNode | null {
   const shown = useLive().cluster.problems.withRoots(problems);
   if (shown.length === 0) return null;
+  const quoted = hasQuotes && shown.filter(isOfCrash).slice(0, openQuotesMax);
   return (
     <section class="column problems" aria-label="Problems">
-      <Paged items={groupsOf(shown)} draw={(all) => <Group key={all[0]?.ID} problems={all} />} />
+      <Paged
+        items={groupsOf(shown)}
+        draw={(all) => <Group key={all[0]?.ID} problems={all} quoted={quoted} />}
+      />
     </section>
   );
 }
