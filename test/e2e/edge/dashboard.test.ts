@@ -189,6 +189,10 @@ function pushTests(): void {
     await see('step 72', log);
     await confirm('Cancel', 'changed nothing');
     await see('Cancelled', '.history .badge');
+    await page.locator('aside').getByText('Stacks').click();
+    await see(/Cancelled\s*runs \w{7}/, '[data-label=Follows]');
+    await page.locator('aside').getByText('Status').click();
+    await page.locator('[data-kind=commit-failed]').getByRole('link', { name: 'shop' }).click();
     await confirm('Retry', 'Hang');
     await see('Building', '.history .badge');
 

@@ -18,6 +18,8 @@ const deadlineMs = 60_000;
 const markup = '<img src=x> größe';
 const menuFits = `(({ scrollWidth, clientWidth }) => scrollWidth <= clientWidth)(
   document.querySelector('aside nav'))`;
+const logIsInWindow = `
+  document.querySelector('[role=log]').getBoundingClientRect().bottom <= innerHeight`;
 const stackFile = `
 version: "3.8"
 services:
@@ -60,6 +62,7 @@ export function dashboardTests(): void {
   const button = (name: string): Locator => page.getByRole('button', { name, exact: true });
   const tab = (name: string): Promise<void> => page.locator('.tabs').getByText(name).click();
   const section = (name: string): Promise<void> => page.locator('aside').getByText(name).click();
+  const open = (place: string): Promise<unknown> => page.evaluate(`location.hash = '#/${place}'`);
   async function confirm(): Promise<void> {
     await page.locator('dialog [type=submit]').click();
     await page.locator('dialog').waitFor({ state: 'detached' });
@@ -69,6 +72,11 @@ export function dashboardTests(): void {
     await page.getByPlaceholder('Service, stack or node').fill(name);
     await page.keyboard.press('Enter');
     await see(name, 'h1');
+  }
+
+  async function search(text: string): Promise<void> {
+    await page.getByLabel('Search the log').fill(text);
+    await page.keyboard.press('Enter');
   }
 
   before(async () => {
@@ -94,7 +102,8 @@ export function dashboardTests(): void {
   after(async () => {
     command.kill();
     await browser?.close();
-    await lab.docker('m1', 'service', 'rm', 'seen');
+    await lab.docker('m1', 'service', 'rm', 'seen', 'loop', 'past_web');
+    await lab.docker('m1', 'secret', 'rm', 'loop');
     await lab.docker('m1', 'stack', 'rm', 'shop');
     await lab.docker('m1', 'node', 'update', '--availability', 'active', 'w1');
   });
@@ -276,6 +285,83 @@ export function dashboardTests(): void {
       assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 360, title);
       assert.ok(await page.evaluate(menuFits), 'the menu is cut off');
     }
+  });
+
+  it('a crash loop → its card has the last lines without secrets, and leads to the log', async () => {
+    const file = join(lab.directory, 'loop.txt');
+    writeFileSync(file, 'hunter2');
+    await lab.mustDocker('m1', 'secret', 'create', 'loop', file);
+    await lab.mustDocker(
+      'm1',
+      ...'service create -d --name loop --secret loop --restart-delay 2s busybox sh -c'.split(' '),
+      `seq 20; echo '${markup}' $(cat /run/secrets/loop) >&2; exit 9`,
+    );
+    const card = '[data-kind=crash-loop]';
+    await section('Status');
+    await see(`${markup} ***`, `${card} pre`);
+    await page.locator(card).getByRole('link', { name: 'Open its log' }).click();
+    await see(markup, '[role=log]');
+    await waitFor('the log in the window', deadlineMs, () => page.evaluate(logIsInWindow));
+
+    await page.route('**/output?*', (route) => route.fulfill({ status: 403 }));
+    await section('Status');
+    await see('may contain secrets', card);
+    await page.unrouteAll();
+    await lab.mustDocker('m1', 'service', 'rm', 'loop');
+  });
+
+  it('a search in a removed stack → marks the match, and shows the lines around it', async () => {
+    await lab.mustDocker(
+      'm1',
+      ...'service create -d --name past_web --label com.docker.stack.namespace=past'.split(' '),
+      ...'--stop-signal KILL busybox sh -c'.split(' '),
+      `seq 300 | sed 's/^/row /'; echo '${markup} (A+b)'; echo next; sleep 3600`,
+    );
+    await open('stacks/past/logs');
+    await see('next', '[role=log]');
+    await lab.mustDocker('m1', 'service', 'rm', 'past_web');
+    await open('stacks/past/logs?last=1h');
+    await see('There is no stack');
+    await search('ROW');
+    await see(/newest 200 matching lines.*There are more/, '[role=status]');
+    await page.getByRole('link', { name: 'Show earlier ones' }).click();
+    await see(/^row 1$/, '[role=log]');
+    await search('(a+b)');
+    await page.reload();
+    await see('1 matching line in the last hour', '[role=status]');
+    await see('(A+b)', '.line:has-text("past_web.1") mark');
+    await page.getByRole('link', { name: 'Context' }).click();
+    await see(markup, '.line[aria-current=true]');
+    await see(/row 300.*größe.*next/, 'body');
+    await search('x'.repeat(1_001));
+    await see('The search has failed', '[role=status]');
+  });
+
+  it('a search hangs → the next cancels it; a note → shown although nothing matches', async () => {
+    const hanging = Promise.withResolvers<void>();
+    const details = 'com.docker.swarm.task.id=,com.docker.swarm.note=1';
+    const body = `1970-01-01T00:00:00Z ${details} node w9 is down\n`;
+    await page.route(/grep=hang/, () => hanging.resolve());
+    await page.route(/grep=none/, (route) => route.fulfill({ body }));
+    await search('hang');
+    await Promise.all([hanging.promise, see('Searching…', '[role=status]')]);
+    await Promise.all([
+      page.waitForEvent('requestfailed', (request) => request.url().includes('grep=hang')),
+      search('none'),
+    ]);
+    await see('No matching line in the last hour, as far as it is covered', '[role=status]');
+    await see('Node w9 is down', '[role=alert]');
+    await page.unrouteAll();
+  });
+
+  it('a followed stack has no services yet → none of the routes of others', async () => {
+    const texts = { URL: '', Commit: '', RunningCommit: '', NextCommit: '' };
+    const Stacks = [{ ...texts, Stack: 'new', State: 'waiting', Warnings: [] }];
+    await page.route(/followed-stacks/, (route) => route.fulfill({ json: { Stacks } }));
+    await page.route(/v1\/routes/, (route) => route.fulfill({ json: { Routes: [{ Host: 'a' }] } }));
+    await open('stacks/new/routes');
+    await see('No routes to show');
+    await page.unrouteAll();
   });
 
   it('the service stays down → the first page lists it, and its badge names the problem', async () => {
