@@ -2,7 +2,6 @@
 import type { VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { LogLine } from '../../model/log-parser.ts';
-
 import { lastFailedOf, mayHaveSecrets, taskName } from '../../model/tasks.ts';
 import type { TaskRow } from '../../overview.ts';
 import { hasStatus, open } from '../data/api.ts';
