@@ -4,7 +4,6 @@ import { frame } from '#services/daemon/api/http/frames';
 import { type LogLine, LogParser } from './log-parser.ts';
 import {
   addressOf,
-  around,
   aroundLines,
   earlierSearch,
   foundLinesMax,
@@ -12,12 +11,14 @@ import {
   piecesOf,
   type Search,
   searchOf,
+  shownLines,
   stepsOf,
   withLines,
 } from './log-search.ts';
 
 const dayMs = 86_400_000;
-const search: Search = { text: 'a+b & #c?/%', period: '3d', untilMs: undefined, atMs: undefined };
+const unset = { untilMs: undefined, skip: undefined, at: undefined };
+const search: Search = { text: 'a+b & #c?/%', period: '3d', ...unset };
 
 function line(timeMs: number, text = '', details = 'task.id=t1'): LogLine {
   const named = details.replaceAll(/(^|,)/g, '$1com.docker.swarm.');
@@ -31,7 +32,7 @@ const queriesOf = (of: Search): Record<string, string>[] =>
   stepsOf(of, 10 * dayMs).map(({ query }) => Object.fromEntries(new URLSearchParams(query)));
 
 test('log search: any text → survives its address; a broken address → a usual search', () => {
-  for (const one of [search, { ...search, text: '', untilMs: 5, atMs: 7 }]) {
+  for (const one of [search, { ...search, text: '', untilMs: 5, skip: 2, at: line(7).time }]) {
     const [, query] = addressOf('#/stacks/shop/logs', one).split('?');
     assert.deepEqual(searchOf(new URLSearchParams(query)), one);
   }
@@ -53,14 +54,26 @@ test('log search: a text and a period → asks the nodes, also for earlier tasks
   ]);
 });
 
-test('log search: a slow node, and too many lines → the newest of all, and a way to the others', () => {
+test('log search: a slow node, and too many lines → the newest of all', () => {
   const first = withLines(nothingFound, [line(30), line(40)], 3);
   assert.equal(withLines(first, [line(10)], 3).hasMore, false);
   const found = withLines(withLines(first, [line(10), line(35)], 3), [], 3);
   assert.deepEqual([found.lines.map(({ timeMs }) => timeMs), found.hasMore], [[30, 35, 40], true]);
-  assert.equal(queriesOf(earlierSearch(search, found))[0]?.until, new Date(30).toISOString());
-  const burst = withLines(nothingFound, [line(30), line(30)], 1);
-  assert.equal(earlierSearch(search, burst).untilMs, 29);
+});
+
+test('log search: pages that end within a millisecond → each line once', () => {
+  const all = Array.from({ length: 900 }, (_, at) =>
+    line(at < 50 || at > 750 ? at + 1 : 60, `${at}`),
+  );
+  const seen: LogLine[] = [];
+  for (let next: Search | undefined = search, pages = 0; next && pages < 9; pages++) {
+    const { until, tail } = queriesOf(next)[0] ?? {};
+    const answer = all.filter(({ time }) => time <= (until ?? time)).slice(-Number(tail));
+    const found = withLines(nothingFound, answer, stepsOf(next, 0)[0]?.keptMax ?? 0);
+    seen.unshift(...shownLines(next, found));
+    next = found.hasMore ? earlierSearch(next, found) : undefined;
+  }
+  assert.deepEqual(seen, all);
 });
 
 test('log search: notes → apart from the lines, once each, and never pushed out', () => {
@@ -83,16 +96,20 @@ test('log search: marks → plain text in any case, of a bounded number, and not
   assert.equal(pieces.join(''), 'x-'.repeat(2_000));
 });
 
-test('log search: a match among many lines of its time → is read, and is in the middle', () => {
-  const [before, after] = queriesOf({ ...search, atMs: dayMs });
+test('log search: a match among many lines of its millisecond → is read, and is in the middle', () => {
+  const burst = (timeMs: number): LogLine[] =>
+    Array.from({ length: 400 }, (_, at) => {
+      const one = line(timeMs);
+      return { ...one, time: one.time.replace('Z', `${100_000 + at}Z`) };
+    });
+  const all = [...burst(dayMs), ...burst(dayMs + 1)];
+  const context = { ...search, at: all[390]?.time };
+  const [before, after] = queriesOf(context);
   assert.equal(Date.parse(before?.until ?? '') + 1, Date.parse(after?.since ?? ''));
   assert.deepEqual([before?.grep, after?.grep], [undefined, undefined]);
-  const many = (timeMs: number): LogLine[] => Array.from({ length: 300 }, () => line(timeMs));
   const isEnough = (lines: LogLine[]): boolean | undefined =>
-    stepsOf({ ...search, atMs: dayMs }, 0)[1]?.isEnough?.({ ...nothingFound, lines });
-  const all = [...many(dayMs), line(dayMs, 'Error'), ...many(dayMs + 1)];
-  assert.deepEqual([isEnough(many(dayMs)), isEnough(all)], [false, true]);
-  const { lines, match } = around(all, 'error', dayMs);
-  assert.deepEqual([lines.length, lines[aroundLines]], [2 * aroundLines + 1, match]);
-  assert.equal(match?.text, 'Error');
+    stepsOf(context, 0)[1]?.isEnough?.({ ...nothingFound, lines });
+  assert.deepEqual([isEnough(burst(dayMs)), isEnough(all)], [false, true]);
+  const shown = shownLines(context, { ...nothingFound, lines: all });
+  assert.deepEqual([shown.length, shown[aroundLines]], [2 * aroundLines + 1, all[390]]);
 });

@@ -8,7 +8,8 @@ export const periods: ReadonlyMap<string, readonly [label: string, ms: number]> 
   ['1h', ['Last hour', hourMs]],
   ['1d', ['Last day', 24 * hourMs]],
   ['3d', ['Last 3 days', 72 * hourMs]],
-  ['2w', ['Last 2 weeks', 336 * hourMs]],
+  // A minute less than nodes keep by default, so that a note does not always appear.
+  ['2w', ['Last 2 weeks', 336 * hourMs - 60_000]],
 ]);
 export const defaultPeriod = '1d';
 
@@ -16,7 +17,7 @@ export const defaultPeriod = '1d';
 export const foundLinesMax = 200;
 /** On each side of a match, and at most an hour away. */
 export const aroundLines = 100;
-/** One write of a task gives all its lines the same time. */
+/** The API selects by milliseconds, and one write of a task may have many lines. */
 const sameTimeLinesMax = 5_000;
 /** A single letter would otherwise make thousands of elements in each line. */
 const marksMax = 20;
@@ -27,23 +28,27 @@ export interface Search {
   readonly period: string;
   /** Leaves out later matches. */
   readonly untilMs?: number | undefined;
-  /** Asks for all lines around the match with this time. */
-  readonly atMs?: number | undefined;
+  /** Leaves out this many of the last matches, which an earlier page has shown. */
+  readonly skip?: number | undefined;
+  /** Asks for all lines around the one with this `time`. */
+  readonly at?: string | undefined;
 }
 
 /** Undefined if the query of the address asks for no search. */
 export function searchOf(query: URLSearchParams): Search | undefined {
   const [text, period] = [query.get('q'), query.get('last') ?? ''];
   if (text === null && !periods.has(period)) return undefined;
-  const timeOf = (name: string): number | undefined => {
+  const numberOf = (name: string): number | undefined => {
     const value = query.get(name) ?? '';
-    return /^\d{1,15}$/.test(value) ? Number(value) : undefined;
+    return /^\d{1,13}$/.test(value) ? Number(value) : undefined;
   };
+  const [at, skip] = [query.get('at') ?? '', numberOf('skip')];
   return {
     text: text ?? '',
     period: periods.has(period) ? period : defaultPeriod,
-    untilMs: timeOf('until'),
-    atMs: timeOf('at'),
+    untilMs: numberOf('until'),
+    skip: skip && Math.min(skip, sameTimeLinesMax),
+    at: /^\d{4}-/.test(at) && Date.parse(at) > 0 ? at : undefined,
   };
 }
 
@@ -52,8 +57,8 @@ function queryOf(values: Readonly<Record<string, string | number | undefined>>):
   return String(new URLSearchParams(given.map(([name, value]) => [name, String(value)])));
 }
 
-export function addressOf(page: string, { text, period, untilMs, atMs }: Search): string {
-  return `${page}?${queryOf({ q: text, last: period, until: untilMs, at: atMs })}`;
+export function addressOf(page: string, { text, period, untilMs, skip, at }: Search): string {
+  return `${page}?${queryOf({ q: text, last: period, until: untilMs, skip, at })}`;
 }
 
 export interface Found {
@@ -76,7 +81,8 @@ export interface Step {
   isEnough?(found: Found): boolean;
 }
 
-export function stepsOf({ text, period, untilMs, atMs }: Search, nowMs: number): readonly Step[] {
+export function stepsOf(search: Search, nowMs: number): readonly Step[] {
+  const { text, period, untilMs, skip = 0, at } = search;
   const between = (fromMs: number, toMs: number | undefined, more = {}): string =>
     queryOf({
       earlier: 1,
@@ -85,12 +91,14 @@ export function stepsOf({ text, period, untilMs, atMs }: Search, nowMs: number):
       until: toMs && new Date(toMs).toISOString(),
       ...more,
     });
-  if (atMs === undefined) {
+  if (at === undefined) {
+    const keptMax = foundLinesMax + skip;
     const sinceMs = nowMs - (periods.get(period)?.[1] ?? 0);
     // One more than is shown tells whether there are more.
-    const selection = { tail: foundLinesMax + 1, ...(text && { grep: text, 'ignore-case': 1 }) };
-    return [{ query: between(sinceMs, untilMs, selection), keptMax: foundLinesMax }];
+    const selection = { tail: keptMax + 1, ...(text && { grep: text, 'ignore-case': 1 }) };
+    return [{ query: between(sinceMs, untilMs, selection), keptMax }];
   }
+  const atMs = Date.parse(at);
   return [
     { query: between(atMs - hourMs, atMs - 1, { tail: aroundLines }), keptMax: aroundLines },
     {
@@ -107,7 +115,7 @@ export function withLines(found: Found, added: readonly LogLine[], keptMax: numb
   const notes = added.filter(({ isNote }) => isNote).map(({ text }) => text);
   const lines = found.lines
     .concat(added.filter(({ isNote }) => !isNote))
-    .sort((a, b) => a.timeMs - b.timeMs || (a.time < b.time ? -1 : Number(a.time > b.time)));
+    .sort((a, b) => (a.time < b.time ? -1 : Number(a.time > b.time)));
   return {
     lines: lines.slice(-keptMax),
     notes: [...new Set([...found.notes, ...notes])],
@@ -115,10 +123,12 @@ export function withLines(found: Found, added: readonly LogLine[], keptMax: numb
   };
 }
 
-/** The search for the lines before those that were found. It repeats those of one millisecond. */
+/** The search for the lines before those that were found. */
 export function earlierSearch(search: Search, { lines }: Found): Search {
-  const firstMs = lines[0]?.timeMs ?? 0;
-  return { ...search, untilMs: firstMs === lines.at(-1)?.timeMs ? firstMs - 1 : firstMs };
+  const untilMs = lines[0]?.timeMs ?? 0;
+  const skip = lines.filter(({ timeMs }) => timeMs === untilMs).length;
+  if (skip > sameTimeLinesMax) return { ...search, untilMs: untilMs - 1, skip: undefined };
+  return { ...search, untilMs, skip };
 }
 
 /** Splits a line so that the pieces with an odd index are `text`, in any case. */
@@ -130,15 +140,8 @@ export function piecesOf(line: string, text: string): readonly string[] {
   return rest === '' ? pieces : [...pieces, rest];
 }
 
-/** The lines around the match at `atMs`, and that match. */
-export function around(
-  lines: readonly LogLine[],
-  text: string,
-  atMs: number,
-): { readonly lines: readonly LogLine[]; readonly match: LogLine | undefined } {
-  const match =
-    lines.find((line) => line.timeMs === atMs && piecesOf(line.text, text).length > 1) ??
-    lines.find(({ timeMs }) => timeMs >= atMs);
-  const at = match ? lines.indexOf(match) : lines.length;
-  return { lines: lines.slice(Math.max(0, at - aroundLines), at + aroundLines + 1), match };
+export function shownLines({ skip = 0, at }: Search, { lines }: Found): readonly LogLine[] {
+  if (at === undefined) return lines.slice(0, Math.max(0, lines.length - skip));
+  const middle = lines.filter(({ time }) => time < at).length;
+  return lines.slice(Math.max(0, middle - aroundLines), middle + aroundLines + 1);
 }

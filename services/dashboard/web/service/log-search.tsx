@@ -5,13 +5,13 @@ import { messageOf } from '#lib/errors';
 import { withEither } from '#lib/signal';
 import {
   addressOf,
-  around,
   earlierSearch,
   type Found,
   nothingFound,
   periods,
   type Search,
   type Step,
+  shownLines,
   stepsOf,
   withLines,
 } from '../../model/log-search.ts';
@@ -47,7 +47,7 @@ function useSearch({ path, search }: Props): Result {
         readLines(await openLog(path, query, either), (lines) => {
           found = withLines(found, lines, keptMax);
           // The lines around a match would move while they arrive.
-          if (search.atMs === undefined) setResult(found);
+          if (search.at === undefined) setResult(found);
           if (isEnough?.(found)) enough.abort();
         }),
       ).catch((error: unknown) => {
@@ -64,12 +64,14 @@ function useSearch({ path, search }: Props): Result {
   return result;
 }
 
-function summaryOf({ text, period, untilMs, atMs }: Search, result: Result): string {
-  const { lines, notes, hasMore, isOver, error } = result;
+function summaryOf(search: Search, result: Result): string {
+  const { text, period, untilMs, at } = search;
+  const { notes, hasMore, isOver, error } = result;
+  const lines = shownLines(search, result);
   if (!isOver) return 'Searching…';
   if (error !== undefined) return 'The search has failed.';
-  if (atMs !== undefined)
-    return `${lines.length > 0 ? 'All lines' : 'No line is kept'} around ${timeText(atMs)}.`;
+  if (at !== undefined)
+    return `${lines.length > 0 ? 'Lines' : 'No line is kept'} around ${timeText(Date.parse(at))}.`;
   const until = untilMs === undefined ? '' : `, up to ${timeText(untilMs)}`;
   const time = `in the ${periods.get(period)?.[0].toLowerCase()}${until}`;
   const noun = text === '' ? 'line' : 'matching line';
@@ -81,37 +83,37 @@ function summaryOf({ text, period, untilMs, atMs }: Search, result: Result): str
 /** Runs one search. Another `key` cancels it, and starts the next. */
 export function SearchedLog(props: Props): VNode {
   const { page, search } = props;
-  const { text, atMs } = search;
+  const { text, at } = search;
   const { cluster } = useLive();
   const result = useSearch(props);
   const { isOver, error, notes, hasMore } = result;
-  const shown = useMemo(() => {
-    const { lines, match } =
-      atMs === undefined ? { ...result, match: undefined } : around(result.lines, text, atMs);
-    return lines.map((line, at) => (
-      <div key={at} class="line" aria-current={line === match}>
-        {lineOf(cluster, line, text)}
-        {atMs === undefined && text !== '' && (
-          <a href={addressOf(page, { ...search, atMs: line.timeMs })}>Context</a>
-        )}
-      </div>
-    ));
-  }, [result]);
+  const shown = useMemo(
+    () =>
+      shownLines(search, result).map((line, index) => (
+        <div key={index} class="line" aria-current={line.time === at}>
+          {lineOf(cluster, line, text)}
+          {at === undefined && text !== '' && (
+            <a href={addressOf(page, { ...search, at: line.time })}>Context</a>
+          )}
+        </div>
+      )),
+    [result],
+  );
   const summary = summaryOf(search, result);
   return (
     <>
-      <p class="row" role="status">
-        <span class={isOver ? undefined : 'searching'}>{summary}</span>
-        {atMs !== undefined && (
-          <a href={addressOf(page, { ...search, atMs: undefined })}>Back to the matches</a>
+      <p class="row links" role="status">
+        {summary}
+        {at !== undefined && (
+          <a href={addressOf(page, { ...search, at: undefined })}>Back to the matches</a>
         )}
-        {atMs === undefined && isOver && hasMore && (
+        {at === undefined && isOver && hasMore && (
           <a href={addressOf(page, earlierSearch(search, result))}>Show earlier ones</a>
         )}
       </p>
       <Notice>{error && capitalized(error)}</Notice>
       <Notice tone="warn">{notes.map(capitalized).join('\n')}</Notice>
-      <Screen position={shown} isAtEnd={atMs === undefined}>
+      <Screen position={shown} isAtEnd={at === undefined}>
         {shown.length > 0 ? shown : <p>{isOver ? 'Nothing to show.' : summary}</p>}
       </Screen>
     </>
