@@ -5,12 +5,12 @@ import type { EventJson } from '#services/shared/api-types/cluster';
 import type { StatsJson } from '#services/shared/api-types/tasks';
 import type { NodeUsageJson } from '#services/shared/api-types/usage';
 import type { ServiceRow, TaskRow } from '../overview.ts';
-import { byId, nodeRow, serviceRow, taskRow } from '../testing/rows.ts';
+import { byId, nodeRow, problem, serviceRow, taskRow } from '../testing/rows.ts';
 import { Cluster } from './cluster.ts';
 import { eventText, objectName } from './events.ts';
 import { serviceHealth, swarmState } from './health.ts';
 import { LogParser, lineCharsMax } from './log-parser.ts';
-import { isPresent, lastFailedOf, mayHaveSecrets, moveText, sideText } from './tasks.ts';
+import { crashedTaskOf, isPresent, mayHaveSecrets, moveText, sideText } from './tasks.ts';
 import { ageText, bytesText, shortImage } from './text.ts';
 import { chartsOf, currentUse, usagePoint } from './usage.ts';
 import { isOfStack } from './volumes.ts';
@@ -91,8 +91,9 @@ describe('dashboard: state of a service', () => {
 });
 
 describe('dashboard: the last lines of a crash', () => {
-  const quoted = (...tasks: readonly Partial<TaskRow>[]): number | undefined =>
-    lastFailedOf(clusterOf({}, tasks), 'web')?.Since;
+  const quotedFor = (kind: string, ...tasks: readonly Partial<TaskRow>[]): number | undefined =>
+    crashedTaskOf(clusterOf({}, tasks), problem(kind, 'service web', { ServiceID: 'web' }))?.Since;
+  const quoted = quotedFor.bind(undefined, 'crash-loop');
   const failed = (Since: number, more: Partial<TaskRow> = {}) => ({
     State: 'failed',
     Since,
@@ -105,6 +106,12 @@ describe('dashboard: the last lines of a crash', () => {
     assert.equal(quoted(failed(1, { Outdated: true }), ended), 4);
     assert.equal(quoted(failed(1, { Outdated: true }), {}), 1);
     assert.equal(quoted({ State: 'rejected' }), undefined);
+  });
+
+  it('a replica is missing → only a failure that no task has made up for', () => {
+    assert.equal(quotedFor('missing-replicas', failed(1)), 1);
+    assert.equal(quotedFor('missing-replicas', failed(1), { Since: 2 }), undefined);
+    assert.equal(quotedFor('backup', failed(1)), undefined);
   });
 
   it('an object that the user cannot see, or an earlier spec → may be a secret', () => {

@@ -23,17 +23,10 @@ export function isOfCommit({ Kind }: SwarmProblemJson): boolean {
   return Kind === 'commit-failed' || Kind === 'commit-refused';
 }
 
-const crashKinds = new Set(['crash-loop', 'out-of-memory', 'job-failed']);
 const loggedKinds = new Set([
-  ...crashKinds,
-  ...['not-ready', 'no-primary', 'ports-closed', 'update-paused', 'update-aborted'],
-  ...['route-errors', 'route-hangs'],
+  ...['crash-loop', 'out-of-memory', 'job-failed', 'not-ready', 'no-primary', 'ports-closed'],
+  ...['update-paused', 'update-aborted', 'route-errors', 'route-hangs'],
 ]);
-
-/** Whether a task has ended, and its last lines may say why. */
-export function isOfCrash({ Kind }: SwarmProblemJson): boolean {
-  return crashKinds.has(Kind);
-}
 
 /** Whether the output of the service may explain it. */
 export function isExplainedByLog({ Kind }: SwarmProblemJson): boolean {

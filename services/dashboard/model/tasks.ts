@@ -1,4 +1,5 @@
 /** How the page names, orders and classifies tasks. */
+import type { SwarmProblemJson } from '#services/shared/api-types/status';
 import type { TaskRow } from '../overview.ts';
 import { type Cluster, slotOf } from './cluster.ts';
 import { compareNames } from './text.ts';
@@ -8,6 +9,7 @@ export type Phase = 'running' | 'outdated' | 'starting' | 'stopping' | 'lost' | 
 
 const failedStates = new Set(['failed', 'rejected']);
 const endedStates = new Set(['complete', 'shutdown', 'remove', 'orphaned']);
+const crashKinds = new Set(['crash-loop', 'out-of-memory', 'job-failed']);
 
 export function isWanted({ DesiredState }: TaskRow): boolean {
   return DesiredState === 'running' || DesiredState === 'ready' || DesiredState === 'complete';
@@ -93,7 +95,7 @@ function compareAge(a: TaskRow, b: TaskRow): number {
 }
 
 /** The newest task that has failed or, in a loop of clean exits, has ended. Its node must be up. */
-export function lastFailedOf(cluster: Cluster, serviceId: string): TaskRow | undefined {
+function lastFailedOf(cluster: Cluster, serviceId: string): TaskRow | undefined {
   const tasks = cluster.tasksByService
     .get(serviceId)
     .filter(({ NodeID }) => cluster.rows.node.get(NodeID)?.State === 'ready')
@@ -102,6 +104,15 @@ export function lastFailedOf(cluster: Cluster, serviceId: string): TaskRow | und
   const last = (among: readonly TaskRow[], state: string): TaskRow | undefined =>
     among.findLast(({ State }) => State === state);
   return last(current, 'failed') ?? last(current, 'complete') ?? last(tasks, 'failed');
+}
+
+/** The task whose last lines may explain the problem. */
+export function crashedTaskOf(cluster: Cluster, problem: SwarmProblemJson): TaskRow | undefined {
+  const { Kind, ServiceID = '' } = problem;
+  if (crashKinds.has(Kind)) return lastFailedOf(cluster, ServiceID);
+  // A replica may be missing because it has crashed, and is not restarted.
+  const task = Kind === 'missing-replicas' ? lastFailedOf(cluster, ServiceID) : undefined;
+  return task && isPresent(cluster, task) ? task : undefined;
 }
 
 /** The user may not see all secrets, and the row of the service has only the current spec. */

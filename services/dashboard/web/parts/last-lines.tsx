@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { LogLine } from '../../model/log-parser.ts';
-import { lastFailedOf, mayHaveSecrets, taskName } from '../../model/tasks.ts';
+import { mayHaveSecrets, taskName } from '../../model/tasks.ts';
 import type { TaskRow } from '../../overview.ts';
 import { hasStatus, open } from '../data/api.ts';
 import { useLoad } from '../data/hooks.ts';
@@ -74,15 +74,13 @@ function Quoted({ task }: { readonly task: TaskRow }): VNode {
 }
 
 interface Props {
-  readonly serviceId: string;
+  readonly task: TaskRow;
   /** Otherwise the lines are loaded when the user asks. */
   readonly isOpen: boolean;
 }
 
-export function LastLines({ serviceId, isOpen }: Props): VNode | null {
+export function LastLines({ task, isOpen }: Props): VNode {
   const [isAsked, setAsked] = useState(false);
-  const task = lastFailedOf(useLive().cluster, serviceId);
-  if (task === undefined) return null;
   if (isOpen || isAsked) return <Quoted task={task} />;
   return (
     <button type="button" class="quote" onClick={() => setAsked(true)}>

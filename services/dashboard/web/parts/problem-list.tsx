@@ -2,16 +2,17 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import type { SwarmProblemJson } from '#services/shared/api-types/status';
+import type { Cluster } from '../../model/cluster.ts';
 import { lastFailure } from '../../model/deployments.ts';
 import {
   groupsOf,
   isExplainedByLog,
   isOfCommit,
-  isOfCrash,
   kindText,
   type Problems,
   severityHealth,
 } from '../../model/problems.ts';
+import { crashedTaskOf } from '../../model/tasks.ts';
 import { capitalized, numberText } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
@@ -37,15 +38,23 @@ interface Quoting {
   readonly quoted?: Problems | undefined;
 }
 
-function useLogLink(problem: SwarmProblemJson): string | undefined {
-  const service = useLive().cluster.rows.service.get(problem.ServiceID ?? '');
+function logLinkOf(
+  cluster: Cluster,
+  problem: SwarmProblemJson,
+  hasCrashed: boolean,
+): string | undefined {
+  const service = cluster.rows.service.get(problem.ServiceID ?? '');
   if (isOfCommit(problem)) return href('stacks', problem.Object.Name, 'deployments', lastFailure);
-  return service && isExplainedByLog(problem) ? href('services', service.Name, 'logs') : undefined;
+  return service && (hasCrashed || isExplainedByLog(problem))
+    ? href('services', service.Name, 'logs')
+    : undefined;
 }
 
 function Problem({ problem, quoted }: Quoting & { readonly problem: SwarmProblemJson }): VNode {
-  const { Object: object, Kind, Since, Cause, Remedy, Command, ServiceID = '' } = problem;
-  const log = useLogLink(problem);
+  const { Object: object, Kind, Since, Cause, Remedy, Command } = problem;
+  const { cluster } = useLive();
+  const crashed = crashedTaskOf(cluster, problem);
+  const log = logLinkOf(cluster, problem, crashed !== undefined);
   return (
     <article class="listed" data-kind={Kind}>
       <Badge {...severityHealth(problem)} />
@@ -66,9 +75,7 @@ function Problem({ problem, quoted }: Quoting & { readonly problem: SwarmProblem
           )}
         </p>
         <p class="cause">{Cause}</p>
-        {quoted && isOfCrash(problem) && (
-          <LastLines serviceId={ServiceID} isOpen={quoted.includes(problem)} />
-        )}
+        {quoted && crashed && <LastLines task={crashed} isOpen={quoted.includes(problem)} />}
         {log && (
           <p class="row remedy">
             <a href={log} onClick={showOpenLog}>
@@ -121,9 +128,11 @@ export function ProblemCards({
   problems,
   hasQuotes,
 }: OfProblems & { readonly hasQuotes?: true }): VNode | null {
-  const shown = useLive().cluster.problems.withRoots(problems);
+  const { cluster } = useLive();
+  const shown = cluster.problems.withRoots(problems);
   if (shown.length === 0) return null;
-  const quoted = hasQuotes && shown.filter(isOfCrash).slice(0, openQuotesMax);
+  const hasCrashed = (one: SwarmProblemJson): boolean => crashedTaskOf(cluster, one) !== undefined;
+  const quoted = hasQuotes && shown.slice(0, pageSize).filter(hasCrashed).slice(0, openQuotesMax);
   return (
     <section class="column problems" aria-label="Problems">
       <Paged
