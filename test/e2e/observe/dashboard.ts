@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, it } from 'node:test';
 import type { Browser, Locator, Page } from 'playwright-core';
+import { problem } from '#services/dashboard/testing/rows';
 import { launchBrowser } from '#test/support/browser';
 import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
@@ -351,6 +352,17 @@ export function dashboardTests(): void {
     ]);
     await see('No matching line in the last hour, as far as it is covered', '[role=status]');
     await see('Node w9 is down', '[role=alert]');
+    await page.unrouteAll();
+  });
+
+  it("a route's requests fail → its card leads to the log of its service", async () => {
+    const { ID } = await lab.get<{ ID: string }>('m1', '/services/seen');
+    const Problems = [problem('route-errors', 'route shop.test', { ServiceID: ID })];
+    await page.route(/only=problems/, (route) => route.fulfill({ json: { Problems } }));
+    await section('Status');
+    await page.locator('[data-kind=route-errors]').getByText('Open its log').click();
+    await see('seen', 'h1');
+    await page.locator('[role=log]').waitFor();
     await page.unrouteAll();
   });
 
