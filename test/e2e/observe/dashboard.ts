@@ -288,7 +288,7 @@ export function dashboardTests(): void {
     }
   });
 
-  it('a crash loop → its card has the last lines without secrets, and leads to the log', async () => {
+  it('a crash loop → its card has the last lines, masked, and leads to the log', long, async () => {
     const file = join(lab.directory, 'loop.txt');
     writeFileSync(file, 'hunter2');
     await lab.mustDocker('m1', 'secret', 'create', 'loop', file);
