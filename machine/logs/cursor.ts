@@ -3,7 +3,7 @@ import { forEachFrame, type StoredBlock } from './block.ts';
 import { type FrameHead, frameHeadBytes } from './frame.ts';
 import { packedBlocks } from './packed.ts';
 import {
-  describeSegment,
+  firstLineMs,
   listSegments,
   nextSegment,
   openSegment,
@@ -34,14 +34,13 @@ const start: LogPosition = { segment: 0, offset: 0 };
 /** Returns the numbers of the files that may have lines at or after this time. */
 export async function segmentsSince(folder: string, sinceMs = 0): Promise<readonly number[]> {
   const numbers = await listSegments(folder);
-  // A binary search, in which the last file always stays.
+  // A binary search for the last file that begins earlier.
   let [low, high] = [0, sinceMs === 0 ? 0 : numbers.length - 1];
   while (low < high) {
-    const middle = (low + high) >> 1;
-    const facts = await describeSegment(folder, numbers[middle] ?? 0);
-    if (facts === undefined || (facts.form === 'packed' && facts.modifiedMs < sinceMs)) {
-      low = middle + 1;
-    } else high = middle;
+    const middle = (low + high + 1) >> 1;
+    const firstMs = await firstLineMs(folder, numbers[middle] ?? 0);
+    if (firstMs > 0 && firstMs < sinceMs) low = middle;
+    else high = middle - 1;
   }
   return numbers.slice(low);
 }

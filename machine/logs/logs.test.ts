@@ -22,6 +22,7 @@ import { wholeLog } from '../runtime/log-query.ts';
 import { instantClock } from '../runtime/testing/defaults.ts';
 import { never } from '../runtime/testing/runtime-suite.ts';
 import type { LogLine, LogQuery } from '../runtime/types.ts';
+import { Compressor } from './compressor.ts';
 import { ContainerLog, continueRawFiles, createRawFiles, rawFolder } from './container-log.ts';
 import { frameHeadBytes, readFrameHead, renderFrameTime, writeFrameHead } from './frame.ts';
 import { backlogBytesMax, type LogLimits, limitsOf, logLimits } from './limits.ts';
@@ -227,9 +228,12 @@ describe('container log', () => {
         await appendFile(stdout, lines.slice(start, start + 1_000).join(''));
         while (await log.copyBatch(false));
       }
-      const isCompressed = async () => (await readdir(folder)).includes('1.log.gz');
-      while (!(await isCompressed())) await new Promise(setImmediate);
       await log.close();
+      await new Compressor(nullLogger).add(folder, 1, { taskId: '', slot: 0 });
+      assert.deepEqual(
+        (await readdir(folder)).filter((name) => name < '2'),
+        ['1.log.zst'],
+      );
       assert.deepEqual(await read(folder), lines);
       assert.deepEqual(await read(folder, { tail: 2 }), lines.slice(-2));
       // After a power failure, the newest file may be missing.

@@ -132,6 +132,12 @@ export async function* segmentBlocks(folder: string, number: number): AsyncGener
   }
 }
 
+/** Returns the time of a file's first line; 0 if it has none. */
+export async function firstLineMs(folder: string, number: number): Promise<number> {
+  for await (const { firstMs } of segmentBlocks(folder, number)) return firstMs;
+  return 0;
+}
+
 /** Replaces `path` with a file of these blocks, all at once. */
 export async function writePacked(
   path: string,

@@ -53,7 +53,8 @@ export async function* mergeTaskLogs(
   const { selection, tasks } = first.value;
   if (selection === undefined) throw new ShoalError('invalid_argument', 'select log lines');
   const search = selection.search && new Search(selection.search, source.clock);
-  const pastMs = search === undefined ? limits.pastMs : searchSilenceMsMax;
+  const isFiltered = selection.statuses.length > 0 || selection.slowerThanMs > 0;
+  const pastMs = search !== undefined || isFiltered ? searchSilenceMsMax : limits.pastMs;
   const merge = new Merge<TaskLogLine>({ ...limits, pastMs }, lineTraits, source);
   let count = 0;
   const add = (task: TaskLogRequest): void => {

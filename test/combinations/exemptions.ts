@@ -81,6 +81,7 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
     'allow',
     'defaultUserns',
     'publicTraffic',
+    'logRetention',
     'requireSignature',
     'prometheusUrl',
     'prometheusSecret',

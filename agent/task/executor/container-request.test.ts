@@ -77,6 +77,7 @@ test('container request: a minimal spec → Swarm’s labels and the runtime’s
     readOnlyRoot: false,
     init: false,
     stopSignal: '',
+    stack: '',
     stopGraceMs: 10_000,
     mounts: [],
     resources: { nanoCpus: 0, memoryBytes: 0, memorySwapBytes: 0, pids: 0 },

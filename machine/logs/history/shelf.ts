@@ -18,6 +18,7 @@ import { compressedBytesMin } from '../compressor.ts';
 import { type PackedBlock, pack, packedBlocks } from '../packed.ts';
 import {
   describeSegment,
+  firstLineMs,
   listSegments,
   packedPath,
   segmentBlocks,
@@ -69,9 +70,7 @@ async function rangeOf(
 /** Returns the time of the first line if the rotation has removed earlier ones; otherwise 0. */
 export async function rotatedUntilMs(folder: string): Promise<number> {
   const [first = 1] = await listSegments(folder);
-  if (first === 1) return 0;
-  for await (const { firstMs } of segmentBlocks(folder, first)) return firstMs;
-  return 0;
+  return first === 1 ? 0 : firstLineMs(folder, first);
 }
 
 export class Shelf {

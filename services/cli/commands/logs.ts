@@ -19,8 +19,8 @@ export function addRangeFlags(command: Command): void {
   command
     .option('-f, --follow', 'Keep printing new lines as they arrive')
     .option('-n, --tail <string>', 'Start with this many of the latest lines', 'all')
-    .option('--since <string>', 'Show logs since a timestamp or relative time (10m)')
-    .option('--until <string>', 'Show logs before a timestamp or relative time (10m)');
+    .option('--since <string>', 'Show logs since a timestamp or relative time (10m, 3d)')
+    .option('--until <string>', 'Show logs before a timestamp or relative time (10m, 3d)');
 }
 
 export function addLogFlags(command: Command): void {

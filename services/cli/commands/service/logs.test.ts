@@ -57,11 +57,11 @@ test('service logs: flags for names and times → shown as asked', async () => {
 
 test('service logs: the id of a task → its log; neither → refused in Docker’s words', async () => {
   const body = { ID: 't1' };
-  const type = 'application/vnd.docker.raw-stream';
+  const logs = { type: multiplexed, body: frame(1, `${details} ls\n`) };
   const task = await shoal(['service', 'logs', 't1'], {
-    answers: { 'GET /tasks/t1': { body }, 'GET /tasks/t1/logs': { type, body: '$ ls\r\n' } },
+    answers: { ...objects, 'GET /tasks/t1': { body }, 'GET /tasks/t1/logs': logs },
   });
-  assert.equal(task.out, '$ ls\r\n');
+  assert.equal(task.out, 'web.3.task1task1ta@host1     | ls\n');
   const none = await shoal(['service', 'logs', 'nope']);
   assert.deepEqual([none.code, none.err], [1, 'Error: no such task or service: nope\n']);
 });
@@ -97,13 +97,48 @@ test('service logs NAME.SLOT → the log of the running task, or of the last one
   assert.equal(await logOf('web.3'), 'Error: no such task or service: web.3\n');
 });
 
-test('service logs: a terminal’s output without frames → named line by line', async () => {
-  const body = `${details} a b\r\n${details} $ `;
-  const logs = { type: 'application/vnd.docker.raw-stream', body };
-  const { out } = await shoal(['service', 'logs', 'web'], {
+test('service logs: pieces of a line → joined; a line without its end → apart from the next task’s', async () => {
+  const other = `${details},${prefix}.task.slot=4,${prefix}.service.name=web,${prefix}.node.name=w`;
+  const pieces = [`${details} lo`, `${details} ng\n`, `${details} bye`, `${other} hi`];
+  const { out } = await run(
+    ['--no-task-ids'],
+    pieces.map((text) => frame(1, text)),
+  );
+  assert.equal(out, 'web.3@host1     | long\nweb.3@host1     | bye\nweb.4@w    | hi\n');
+});
+
+function search(
+  args: readonly string[],
+  body: Buffer,
+  headers = { 'shoal-searched': 'true' },
+): Promise<Outcome> {
+  const logs = { type: multiplexed, body, headers };
+  return shoal(['service', 'logs', ...args, 'web'], {
     answers: { ...objects, 'GET /services/s1/logs': logs },
   });
-  assert.equal(out, 'web.3.task1task1ta@host1     | a b\r\nweb.3.task1task1ta@host1     | $ ');
+}
+
+test('service logs --grep → all matches on standard output, and notes on standard error', async () => {
+  const note = frame(2, `${prefix}.note=1 warning: not covered: w1\n`);
+  const args = ['--raw', '--grep', 'a|o', '-Ei', '-C', '2'];
+  const { out, err, seen } = await search(args, Buffer.concat([note, ...lines]));
+  assert.deepEqual([out, err], ['a b\noh\n', 'warning: not covered: w1\n']);
+  assert.match(
+    seen.at(-1)?.request ?? '',
+    /earlier=\w+&grep=a\|o&regexp=\w+&ignore-case=\w+&context=2/,
+  );
+});
+
+test('service logs --grep: no match, an older manager, flags without it → each says so', async () => {
+  const none = await search(['--grep', 'error|warn'], Buffer.alloc(0));
+  assert.deepEqual(
+    [none.code, none.err],
+    [0, 'No line matches. For a regular expression, add -E.\n'],
+  );
+  const old = await run(['--grep', 'x'], lines);
+  assert.deepEqual([old.code, old.out], [1, '']);
+  assert.match(old.err, /before 0.7.0, which cannot search logs/);
+  assert.match((await run(['-C', '2'], lines)).err, /need --grep/);
 });
 
 test('service logs --all: task and node are forgotten → named by the details of the line', async () => {
@@ -114,11 +149,11 @@ test('service logs --all: task and node are forgotten → named by the details o
   assert.ok(seen.some(({ request }) => request.includes('archived=all')));
 });
 
-test('stack logs → one request, printed like the logs of a service', async () => {
+test('stack logs → one request, printed like the logs of a service, but all on standard output', async () => {
   const logs = { type: multiplexed, body: Buffer.concat(lines) };
   const { out, seen } = await shoal(['stack', 'logs', '-n', '5', '--no-task-ids', 'shop'], {
     answers: { ...objects, 'GET /shoal/v1/stacks/shop/logs': logs },
   });
-  assert.equal(out, 'web.3@host1     | a b\n');
+  assert.equal(out, 'web.3@host1     | a b\nweb.3@host1     | oh\n');
   assert.match(seen[0]?.request ?? '', /stacks\/shop\/logs\?.*tail=5/);
 });

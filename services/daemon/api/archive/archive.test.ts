@@ -78,7 +78,8 @@ test('service logs: a removed service → by name, id or task; too many tasks �
     text(`/services/${name}/logs?stdout=1&archived=lost`);
   assert.match(await of('job'), /only the last 200 of 201 archived tasks[^<]*<j1>.*<j200>/s);
   assert.equal(linesIn(await of('s0')), 'j0');
-  assert.equal(linesIn(await of('j7')), 'j7');
+  addOld('task7task7task7', { Service: 'other-job' });
+  assert.equal(linesIn(await of('task7task7ta')), 'task7task7task7');
   assert.match(await of('other'), /service other not found/);
 });
 
@@ -156,24 +157,28 @@ test('archived events: cluster and nodes → merged by time; filters never hide 
   assert.equal(await of('audit=1'), '');
 });
 
-test('a user of one stack → reads its removed services, but no others and no events', async (t) => {
+test('a user of one stack → reads its removed services, but no others, none from before, and no events', async (t) => {
   const site = await Site.start();
   t.after(() => site.api.stop());
   const server = new MemoryServer(site.clock);
   Object.assign(site.api.backend, { archive: new ArchiveNode(server, site.clock).archive });
+  const ann = await site.user('ann', 'viewer', ['shop']);
+  const CreatedAt = new Date(site.clock.now()).toISOString();
   for (const Stack of ['shop', 'bank']) {
-    const task = { ...webTask, ID: Stack, Service: `${Stack}_web`, Stack };
+    const task = { ...webTask, ID: Stack, Service: `${Stack}_web`, Stack, CreatedAt };
     const message = lineMessage(task, 1, '<line>');
     server.store('logs', message);
     const body = JSON.stringify({ Time: task.CreatedAt, Task: task, Usage: {} });
     server.store('stats', { ...message, body });
   }
-  const ann = await site.user('ann', 'viewer', ['shop']);
+  site.clock.advance(1_000);
+  const late = await site.user('late', 'viewer', ['shop']);
   for (const path of [
     '/services/X/logs?stdout=1&archived=all',
     '/shoal/v1/services/X/stats/history',
   ]) {
     assert.match((await ann.call(`GET ${path.replace('X', 'shop_web')}`)).text, /<line>|Usage/);
+    await late.refused(404, /not found|no such/, `GET ${path.replace('X', 'shop_web')}`);
     for (const name of ['bank_web', 'bank']) {
       await ann.refused(404, /not found|no such/, `GET ${path.replace('X', name)}`);
     }

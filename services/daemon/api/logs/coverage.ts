@@ -14,6 +14,9 @@ export interface CoverageFacts {
   readonly nowMs: number;
 }
 
+/** `--since 14d` is a little more than 14 days old when it arrives, and the clocks may differ. */
+const slackMs = 60_000;
+
 const reasons: Readonly<Record<LogGapReason, string>> = {
   [LogGapReason.GAP_AGE]: 'the swarm kept logs for a shorter time then',
   [LogGapReason.GAP_ROOM]: 'the logs had no room on the disk ("swarm update --log-retention")',
@@ -69,7 +72,7 @@ export function uncovered({ cluster, surveys, sinceMs, nowMs }: CoverageFacts): 
   const keptMs = keptSinceMs(cluster, nowMs);
   const fromMs = Math.max(sinceMs, keptMs, 1);
   const texts: string[] = [];
-  if (sinceMs < keptMs) {
+  if (sinceMs < keptMs - slackMs) {
     const kept = keepText(retentionOf(logPolicyOf(cluster)));
     texts.push(`the time before ${timeText(keptMs)}, because nodes keep logs for ${kept}`);
   }

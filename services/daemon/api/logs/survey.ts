@@ -19,6 +19,8 @@ export interface NodeSurvey {
   readonly upgradedAtMs: number;
   /** Set if the node keeps no earlier logs, or has not answered. Completes "not covered:". */
   readonly lack?: string;
+  /** Whether the node may have logs, but has not answered. */
+  readonly isAway?: boolean;
 }
 
 export interface SurveyDeps {
@@ -44,9 +46,10 @@ async function surveyNode(
   signal: AbortSignal,
 ): Promise<NodeSurvey> {
   const name = hostnameOf(node);
-  const lacking = (lack: string): NodeSurvey => ({ node, services: [], upgradedAtMs: 0, lack });
-  if (node.status?.state === NodeStatusState.DOWN) return lacking(`node ${name}, which is down`);
   const why = whyNoHistory(node);
+  const none = { node, services: [], upgradedAtMs: 0, isAway: why === undefined };
+  const lacking = (lack: string): NodeSurvey => ({ ...none, lack });
+  if (node.status?.state === NodeStatusState.DOWN) return lacking(`node ${name}, which is down`);
   if (why !== undefined) return lacking(`earlier tasks on node ${name}, which ${why}`);
   try {
     const options = { signal, deadlineMs: surveyDeadlineMs };

@@ -29,8 +29,8 @@ export interface EarlierScope extends LogScope {
 export interface EarlierLogs {
   /** Whether a node or NATS has some. */
   readonly exists: boolean;
-  /** Whether all nodes were read. */
-  readonly isComplete: boolean;
+  /** Why a node that may have some was not read. */
+  readonly doubt: string | undefined;
   addTo(logs: ClusterLogs): void;
 }
 
@@ -83,7 +83,7 @@ export async function findEarlierLogs(
   const notes = uncovered(facts).map((text) => coverageNote(text, nowMs, prefix));
   return {
     exists: forgotten.tasks.length > 0 || surveys.some(({ services }) => services.length > 0),
-    isComplete: surveys.every(({ lack }) => lack === undefined),
+    doubt: surveys.find(({ isAway }) => isAway)?.lack,
     addTo: (logs) => {
       logs.addForgotten(forgotten);
       logs.addSource(async function* () {

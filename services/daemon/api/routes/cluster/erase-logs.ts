@@ -54,7 +54,7 @@ async function requireLogs(
   const list = createListKeptLogsRequest({ serviceName: wanted, serviceIds: [wanted] });
   const deps = { agentOf: (id: string) => backend.agentOf(id), visibleSinceMs: () => 0 };
   const surveys = await survey(nodes, list, deps, request.signal);
-  if (surveys.some(({ services, lack }) => services.length > 0 || lack !== undefined)) return;
+  if (surveys.some(({ services, isAway }) => services.length > 0 || isAway)) return;
   const query = { sinceMs: 0, untilMs: 0, isWanted: () => true };
   for (const selector of backend.archive ? [{ Service: wanted }, { ServiceID: wanted }] : []) {
     const tasks = requireArchive(backend).loggedTasks(selector, query, request.signal);

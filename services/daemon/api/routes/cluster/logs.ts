@@ -10,7 +10,7 @@ import { hasReadableLog, unreadableLogText } from '#model/logging/log-driver';
 import { Search } from '#model/logging/search';
 import { maskOfTask } from '#model/secrets/mask';
 import type { LogSearch, LogSelection } from '#proto/gen/shoal';
-import { ListServicesRequestFilters, type Task } from '#proto/gen/swarm';
+import { ListServicesRequestFilters, NodeStatusState, type Task } from '#proto/gen/swarm';
 import { forgottenOfService, forgottenOfServices } from '../../archive/forgotten-tasks.ts';
 import type { Backend } from '../../backend.ts';
 import { type Answer, stream } from '../../http/answer.ts';
@@ -24,7 +24,7 @@ import { logQueryOf } from '../container/logs.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { signalUntil } from '../signal-until.ts';
 import { callOptions, listTasks, localView } from './control.ts';
-import { type EarlierScope, findEarlierLogs } from './earlier-logs.ts';
+import { type EarlierLogs, type EarlierScope, findEarlierLogs } from './earlier-logs.ts';
 import { resolveService, resolveTask } from './resolve.ts';
 
 /** Time for the last lines before `until` to come from their nodes. */
@@ -123,20 +123,31 @@ export function watchCommits(
   if (signal.aborted) unwatch();
 }
 
-/** Adds the earlier tasks. Returns whether there may be any. */
-async function addEarlier(
+/**
+ * Starts the logs with the listed tasks, and adds the earlier ones of the first scope that has any.
+ * The note of a node that is down says all about its listed tasks, too.
+ */
+async function startWithEarlier(
   deps: RouteDeps,
   request: ApiRequest,
   logs: ClusterLogs,
-  ...scopes: readonly EarlierScope[]
-): Promise<boolean> {
-  for (const scope of scopes) {
-    const earlier = await findEarlierLogs(deps, request, scope, logs.query);
-    if (!earlier.exists && scope !== scopes.at(-1)) continue;
-    earlier.addTo(logs);
-    return earlier.exists || !earlier.isComplete;
-  }
-  return false;
+  [scope, other]: readonly [EarlierScope, (EarlierScope | undefined)?],
+): Promise<EarlierLogs> {
+  const nodes = deps.backend.swarm.localStore().view.node;
+  const isDown = ({ nodeId }: Task): boolean =>
+    nodes.get(nodeId)?.status?.state === NodeStatusState.DOWN;
+  logs.start(scope.listed.filter((task) => logs.query.selection.follow || !isDown(task)));
+  let earlier = await findEarlierLogs(deps, request, scope, logs.query);
+  if (!earlier.exists && other) earlier = await findEarlierLogs(deps, request, other, logs.query);
+  earlier.addTo(logs);
+  return earlier;
+}
+
+/** A node that is away may have the logs of a name that is otherwise unknown. */
+function requireAny({ exists, doubt }: EarlierLogs, notFound: ShoalError): void {
+  if (exists) return;
+  if (doubt === undefined) throw notFound;
+  throw new ShoalError('unavailable', `${notFound.message}; not covered: ${doubt}`);
 }
 
 async function serviceLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
@@ -150,10 +161,12 @@ async function serviceLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer
   const { name, options } = spec?.logDriver ?? {};
   if (!hasReadableLog(name, options) && !listed.some(keepsLog)) throw noLog();
   const serviceName = annotations?.name ?? '';
-  logs.start(listed);
-  if (logs.query.hasEarlier)
-    await addEarlier(deps, request, logs, { listed, serviceIds, serviceName });
-  else logs.addForgotten(await forgottenOfService(backend, request, service.id, listed), listed);
+  if (logs.query.hasEarlier) {
+    await startWithEarlier(deps, request, logs, [{ listed, serviceIds, serviceName }]);
+  } else {
+    logs.start(listed);
+    logs.addForgotten(await forgottenOfService(backend, request, service.id, listed), listed);
+  }
   return answer(deps, request, logs, spec?.container?.tty === true);
 }
 
@@ -168,14 +181,13 @@ async function stackLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> 
   const serviceIds = services.map(({ id }) => id);
   const listed = services.length === 0 ? [] : await listTasks(control, request, { serviceIds });
   if (listed.length > 0 && !listed.some(keepsLog)) throw noLog();
-  logs.start(listed);
-  const { hasEarlier } = logs.query;
-  const mayExist =
-    hasEarlier && (await addEarlier(deps, request, logs, { listed, serviceIds, stack }));
-  if (services.length === 0 && !mayExist) {
-    throw new ShoalError('not_found', `nothing found in stack: ${stack}`);
-  }
-  if (!hasEarlier) {
+  const notFound = new ShoalError('not_found', `nothing found in stack: ${stack}`);
+  if (logs.query.hasEarlier) {
+    const earlier = await startWithEarlier(deps, request, logs, [{ listed, serviceIds, stack }]);
+    if (services.length === 0) requireAny(earlier, notFound);
+  } else {
+    if (services.length === 0) throw notFound;
+    logs.start(listed);
     logs.addForgotten(await forgottenOfServices(backend, request, serviceIds, listed), listed);
   }
   return answer(deps, request, logs, false);
@@ -196,45 +208,44 @@ async function removedServiceLogs(
   const wanted = request.param('id');
   const control = deps.backend.swarm.control();
   const listings = [false, true].map((removed) => listTasks(control, request, { removed }));
-  const listed = (await Promise.all(listings))
+  const tasks = (await Promise.all(listings))
     .flat()
     .filter((task) => [task.serviceId, task.serviceAnnotations?.name].includes(wanted));
-  const logs = openLogs(
-    deps,
-    request,
-    {},
-    request.flag('earlier') || request.text('archived') !== '',
-  );
-  const scopes: EarlierScope[] = [{ listed, serviceName: wanted, serviceIds: [wanted] }];
-  if (taskIdPattern.test(wanted)) scopes.push({ listed, taskPrefix: wanted });
-  logs.start(listed);
-  const mayExist = logs.query.hasEarlier && (await addEarlier(deps, request, logs, ...scopes));
-  if (listed.length === 0 && !mayExist) throw notFound;
-  return answer(deps, request, logs, listed[0]?.spec?.container?.tty === true);
+  const wantsEarlier = request.flag('earlier') || request.text('archived') !== '';
+  const logs = openLogs(deps, request, {}, wantsEarlier);
+  if (logs.query.hasEarlier) {
+    // As earlier tasks, they bring the name of their service.
+    const nodes = deps.backend.swarm.localStore().view.node;
+    const listed = tasks.filter(({ nodeId }) => !supports(nodes.get(nodeId), 'logHistory'));
+    const ofService = { listed, serviceName: wanted, serviceIds: [wanted] };
+    const ofTask = taskIdPattern.test(wanted) ? { listed, taskPrefix: wanted } : undefined;
+    const earlier = await startWithEarlier(deps, request, logs, [ofService, ofTask]);
+    if (tasks.length === 0) requireAny(earlier, notFound);
+  } else {
+    if (tasks.length === 0) throw notFound;
+    logs.start(tasks);
+  }
+  return answer(deps, request, logs, tasks[0]?.spec?.container?.tty === true);
 }
 
-function logsOf(
+async function logsOf(
   deps: RouteDeps,
   request: ApiRequest,
   task: Task,
-  wantsEarlier = false,
-): ClusterLogs {
+  wantsEarlier: boolean,
+): Promise<ClusterLogs> {
   if (!keepsLog(task)) throw noLog();
   const logs = openLogs(deps, request, {}, wantsEarlier);
-  logs.start([task]);
+  const { id: taskPrefix, nodeId, meta } = task;
+  const scope = { listed: [task], taskPrefix, nodeId, startMs: msOfTimestamp(meta?.createdAt) };
+  if (logs.query.hasEarlier) await startWithEarlier(deps, request, logs, [scope]);
+  else logs.start([task]);
   return logs;
 }
 
 async function taskLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const task = await resolveTask(deps.backend.swarm.control(), request, request.param('id'));
-  const logs = logsOf(deps, request, task, request.flag('earlier'));
-  const scope = {
-    listed: [task],
-    taskPrefix: task.id,
-    startMs: msOfTimestamp(task.meta?.createdAt),
-  };
-  if (logs.query.hasEarlier)
-    await addEarlier(deps, request, logs, { ...scope, nodeId: task.nodeId });
+  const logs = await logsOf(deps, request, task, request.flag('earlier'));
   return answer(deps, request, logs, task.spec?.container?.tty === true);
 }
 
@@ -249,8 +260,11 @@ async function taskOutput(deps: RouteDeps, request: ApiRequest): Promise<Answer>
     const reason = 'this manager lacks a secret of the task, and cannot mask it';
     throw new ShoalError('failed_precondition', reason);
   }
+  // A match would confirm a guess of a secret that the mask hides.
+  if (request.text('grep') !== '') throw invalid('masked output cannot be searched');
   const signal = endOfLogs(deps, request, linesOf(deps, request));
-  return stream(maskedOutput(logsOf(deps, request, task).entries(signal), mask), rawType);
+  const logs = await logsOf(deps, request, task, false);
+  return stream(maskedOutput(logs.entries(signal), mask), rawType);
 }
 
 /** Falls back to the archive if the service no longer exists. */
