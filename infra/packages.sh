@@ -60,10 +60,14 @@ packages_test() {
   # The newest Node.js needs this library.
   printf '%s\n' "/usr/lib/$(uname -m)-linux-gnu/libatomic.so.1:libatomic1"
   packages_capture
+  packages_nat
 }
 
 # Only for `lab capture`.
 packages_capture() { printf '%s\n' tcpdump:tcpdump; }
+
+# Only for `lab up --nat`.
+packages_nat() { printf '%s\n' ethtool:ethtool; }
 
 # Only for the long test of Ansible, which takes 300 MB. Its modules use Debian's own Python.
 packages_ansible() {
@@ -121,6 +125,7 @@ ensure_packages() { packages_needed | install_missing; }
 ensure_build_packages() { packages_build | install_missing && packages_buildah | install_missing; }
 ensure_test_packages() { packages_test | install_missing; }
 ensure_capture_packages() { packages_capture | install_missing; }
+ensure_nat_packages() { packages_nat | install_missing; }
 ensure_ansible_packages() { packages_ansible | install_missing; }
 ensure_story_packages() { packages_stories | install_missing; }
 ensure_engine_packages() { packages_engine | install_missing; }

@@ -57,6 +57,7 @@ command_up() {
   local host began=$SECONDS
   parse_up "$@"
   ensure_packages
+  ((${#NAT[@]} == 0)) || ensure_nat_packages
   ensure_node
   require_namespaces
   lock_lab --exclusive

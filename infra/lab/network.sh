@@ -67,6 +67,7 @@ link set lo up
 link set eth0 up
 $(link_settings "$address")
 EOF
+  provider_connect "$pid"
 }
 
 # link_settings ADDRESS: a public address has no subnet, so its gateway must be declared on-link.

@@ -35,6 +35,7 @@ is_planned_host() {
 provider_create() {
   local host address subnet=$SUBNET
   [[ -z $MTU ]] || say "$MTU" >"$LAB_STATE/mtu"
+  ((${#NAT[@]} == 0)) || : >"$LAB_STATE/nat"
   if ((PUBLIC == 1)); then
     subnet=$OUTSIDE_SUBNET
     for host in $(hosts_all); do
@@ -104,6 +105,14 @@ table ip translation {
 END
   # A provider's NAT does not check sequence numbers.
   in_switch bash -c 'echo 1 >/proc/sys/net/netfilter/nf_conntrack_tcp_be_liberal'
+}
+
+# provider_connect PID: makes the host finish its checksums if the switch translates addresses. A
+# provider's NAT gets complete packets from a wire, but a veth pair passes them on unfinished. If the
+# checksum inside a VXLAN packet is unfinished, Linux's NAT takes the outer one for unfinished, too,
+# and corrects it in the wrong direction. The receiver then drops the packet.
+provider_connect() {
+  [[ ! -e $LAB_STATE/nat ]] || nsenter --target "$1" --net ethtool --offload eth0 tx off >/dev/null
 }
 
 # The host `outside` is at a provider without this filter.
