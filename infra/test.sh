@@ -2,12 +2,14 @@
 # infra/test.sh [--full] [PART...]: installs the required packages and runs the checks and tests.
 # Works on a fresh clone and can be repeated. Only --full runs the slow unit tests, the long
 # end-to-end tests and many seeds. No test gets a second try. The summary names what has failed and
-# what was skipped. Without a PART, it runs all of them:
+# what was skipped. On a clean commit, --full resumes: it leaves out what has passed on that commit.
+# Without a PART, it runs all of them:
 #   checks          generated code, types, lint, format and style
 #   unit            unit tests
 #   simulator       consensus, the whole cluster, and combinations of settings
 #   e2e             end-to-end tests with real containers; e2e:2/4 is the second of four shards
 #   compatibility   Docker Swarm's transcripts, crun, cgroup v2, and other releases of Node.js
+#   stories         the examples with real applications; needs --full
 #   debian-testing  hosts with Debian testing; needs --full
 #   readme          the README on a bare Debian; needs --full
 # shellcheck source-path=SCRIPTDIR
@@ -27,16 +29,19 @@ source "$INFRA_DIR/packages.sh"
 source "$INFRA_DIR/node.sh"
 # shellcheck source=build.sh
 source "$INFRA_DIR/build.sh"
+# shellcheck source=test-record.sh
+source "$INFRA_DIR/test-record.sh"
 # shellcheck source=test-parts.sh
 source "$INFRA_DIR/test-parts.sh"
 
 USAGE="usage: $0 [--full] [PART...]
-parts: checks, unit, simulator, e2e or one e2e:K/N, compatibility; after --full: debian-testing, readme"
+parts: checks, unit, simulator, e2e or one e2e:K/N, compatibility
+after --full also: stories, debian-testing, readme"
 IS_FULL='' SHARD=()
 declare -A WANTED=()
 KNOWN='checks|unit|simulator|e2e(:[0-9]+/[0-9]+)?|compatibility'
 if [[ ${1:-} == --full ]]; then
-  IS_FULL=true KNOWN+='|debian-testing|readme'
+  IS_FULL=true KNOWN+='|stories|debian-testing|readme'
   shift
 fi
 for part; do
@@ -46,17 +51,19 @@ for part; do
 done
 
 # wants PART: whether this run includes the part.
-wants() { [[ ${#WANTED[@]} -eq 0 || -n ${WANTED[$1]:-} ]]; }
+wants() { [[ $1 =~ ^($KNOWN)$ && (${#WANTED[@]} -eq 0 || -n ${WANTED[$1]:-}) ]]; }
 
 # The seeds are fixed, so that a faster machine runs the same ones. With --cover, the cluster gets
 # more, until each required situation has occurred.
 if [[ -z $IS_FULL ]]; then
-  UNIT=() E2E=(--short) RUNTIME=runtime/features TRANSCRIPTS=(services stacks updates)
+  E2E=(--short) RUNTIME=runtime/features TRANSCRIPTS=(services stacks updates)
   CONSENSUS=(--seeds 20) CLUSTER=(--seeds 10) COMBINATIONS=(--seeds 10)
 else
-  UNIT=(--all) E2E=() RUNTIME=runtime TRANSCRIPTS=()
+  E2E=() RUNTIME=runtime TRANSCRIPTS=()
   CONSENSUS=(--seeds 100) CLUSTER=(--seeds 10 --cover) COMBINATIONS=()
 fi
+# A full run loses at most one of these shards when it is interrupted.
+UNIT_SHARDS=4
 # The oldest supported release of Node.js, and that of the Debian package.
 NODE_RELEASES=("$NODE_MAJOR_MIN.0" bundled)
 
@@ -88,21 +95,57 @@ with_crun() {
 }
 
 checks_and_unit_tests() {
-  local checks='generated code, types, lint, format and style' unit='unit tests' failed=0
+  local checks='generated code, types, lint, format and style' failed=0
   if wants checks; then start_part "$checks" check_sources; fi
-  if wants unit; then start_part "$unit" npm test --silent -- "${UNIT[@]}"; fi
+  if wants unit; then unit_tests || failed=1; fi
   if wants checks; then follow_part "$checks" || failed=1; fi
-  if wants unit; then follow_part "$unit" || failed=1; fi
   return "$failed"
 }
 
-end_to_end_tests() {
-  local all='end-to-end tests' fetch='download of other releases of Node.js' failed=0
-  if wants compatibility; then start_part "$fetch" fetch_node_releases; fi
-  if wants e2e; then
-    start_part "$all" npm run --silent e2e -- "${E2E[@]}" "${SHARD[@]}"
-    follow_part "$all" || failed=1
+# run_part TITLE COMMAND...
+run_part() {
+  start_part "$@"
+  follow_part "$1"
+}
+
+unit_tests() {
+  local number shard failed=0
+  if [[ -z $IS_FULL ]]; then
+    run_part 'unit tests' npm test --silent
+    return
   fi
+  for number in $(seq "$UNIT_SHARDS"); do
+    shard=$number/$UNIT_SHARDS
+    run_part "unit tests, shard $shard" npm test --silent -- --all --shard "$shard" || failed=1
+  done
+  return "$failed"
+}
+
+list_files() { npm run --silent e2e -- --list "$@"; }
+
+# A full run makes a part of each file, so that it resumes there. It runs as many at a time as the
+# runner would.
+end_to_end_files() {
+  local names
+  if [[ -z $IS_FULL ]]; then
+    run_part 'end-to-end tests' npm run --silent e2e -- --short "${SHARD[@]}"
+    return
+  fi
+  names=$(list_files "${SHARD[@]}") || return
+  run_files $(($(nproc) + 2)) 'end-to-end test' "$names" npm run --silent e2e --
+}
+
+# As in `npm run e2e:apps`, two run at a time.
+stories() {
+  local names
+  names=$(list_files apps/stories/) || return
+  run_files 2 story "${names//apps\/stories\//}" test/e2e/apps/start.sh
+}
+
+end_to_end_tests() {
+  local fetch='download of other releases of Node.js' failed=0
+  if wants compatibility; then start_part "$fetch" fetch_node_releases; fi
+  if wants e2e; then end_to_end_files || failed=1; fi
   if wants compatibility; then
     finish_part "$fetch" || failed=1
     compatibility_tests || failed=1
@@ -120,8 +163,7 @@ compatibility_tests() {
   # One after the other, because the runs of a test file share the folder for its logs.
   for release in "${NODE_RELEASES[@]}"; do
     trial="a service with Node.js $release"
-    start_part "$trial" infra/node-release.sh "$release" "${e2e[@]}" smoke
-    follow_part "$trial" || failed=1
+    run_part "$trial" infra/node-release.sh "$release" "${e2e[@]}" smoke || failed=1
   done
   follow_part "$v2" || failed=1
   follow_part "$crun" || failed=1
@@ -134,8 +176,11 @@ conclude() {
   local status=$?
   end_parts
   return_checkout
-  [[ -n $IS_FULL ]] ||
-    say 'Only --full runs the long tests, the slow unit tests, more seeds, Debian testing and the README.'
+  if [[ -n $IS_FULL ]]; then
+    explain_record "${#PARTS_RECORDED[@]}"
+  else
+    say 'Only --full runs the long and slow tests, more seeds, the stories, Debian testing and the README.'
+  fi
   if ((status == 0 && IS_COMPLETE == 1)); then
     step "the tests passed in $SECONDS s"
   else
@@ -151,6 +196,7 @@ run_parts() {
   local copies='simulator: copies of stacks'
   local combinations='simulator: combinations of settings'
   local readme='the README on a bare Debian' testing='hosts with Debian testing'
+  [[ -z $IS_FULL ]] || open_record
   if wants simulator; then
     start_part "$consensus" simulate --profile raft --profile store --profile consensus \
       "${CONSENSUS[@]}"
@@ -160,7 +206,7 @@ run_parts() {
   fi
   checks_and_unit_tests
   # Otherwise the test of the package builds again, which voids the code cache of all running labs.
-  if wants e2e || wants compatibility; then build_if_stale --all-architectures; fi
+  if wants e2e || wants compatibility || wants stories; then build_if_stale --all-architectures; fi
   end_to_end_tests || failed=1
   if wants simulator; then
     finish_part "$consensus" || failed=1
@@ -168,14 +214,11 @@ run_parts() {
     finish_part "$copies" || failed=1
     finish_part "$combinations" || failed=1
   fi
-  if [[ -n $IS_FULL ]] && wants debian-testing; then
-    start_part "$testing" test/e2e/systems/debian-testing.sh
-    follow_part "$testing" || failed=1
+  if wants stories; then stories || failed=1; fi
+  if wants debian-testing; then
+    run_part "$testing" test/e2e/systems/debian-testing.sh || failed=1
   fi
-  if [[ -n $IS_FULL ]] && wants readme; then
-    start_part "$readme" test/package/readme.sh
-    follow_part "$readme" || failed=1
-  fi
+  if wants readme; then run_part "$readme" test/package/readme.sh || failed=1; fi
   IS_COMPLETE=1
   return "$failed"
 }
@@ -200,6 +243,8 @@ main() {
     ensure_ansible_packages
     infra/tools.sh terraform true || step 'tests with OpenTofu will be skipped'
   fi
+  # Two stories that start together must not both call apt.
+  if wants stories; then ensure_story_packages; fi
   IS_COMPLETE=0
   trap conclude EXIT
   run_parts

@@ -7,6 +7,7 @@
  *   npm test -- --all               both kinds side by side, each file once
  *   npm test -- lib manager/state/store   of these, only the files below the given paths
  *   npm run test:slow -- --seed N   property tests with other random histories
+ *   npm test -- --all --shard 2/4   the second of four shares of the folders
  *   npm test -- --mutant TEXT       with the mutant whose name contains the text
  *
  * A file that is named in full runs in both. With paths, an uncaught error is reported with the name
@@ -23,7 +24,8 @@ import { bundleTests } from './support/bundle-tests.ts';
 import { bundled } from './support/bundled.ts';
 import { Progress, progressDescriptor } from './support/progress.ts';
 import { allRuns } from './support/runs.ts';
-import { type Group, groupsOf } from './support/test-groups.ts';
+import { parseShard } from './support/shard.ts';
+import { type Group, groupsOf, shareOf } from './support/test-groups.ts';
 
 const root = join(import.meta.dirname, '..');
 const modules = ['lib', 'proto', 'model', 'manager', 'machine', 'agent', 'services', 'test'];
@@ -49,10 +51,14 @@ const { values, positionals: wanted } = parseArgs({
     all: { type: 'boolean', default: false },
     mutant: { type: 'string' },
     seed: { type: 'string', default: '1' },
+    shard: { type: 'string', default: '1/1' },
   },
   allowPositionals: true,
 });
-const candidates = testFiles()
+const shard = parseShard(values.shard);
+if (shard === undefined)
+  throw new Error(`--shard ${values.shard}: must be K/N, with K from 1 to N`);
+const candidates = shareOf(testFiles(), shard)
   .filter((name) => wanted.length === 0 || wanted.some((prefix) => name.startsWith(prefix)))
   .map((name) => ({
     name,

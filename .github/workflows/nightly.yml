@@ -20,8 +20,11 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { name: full, command: infra/test.sh --full }
-          - { name: apps, command: npm run e2e:apps }
+          # Together they are infra/test.sh --full.
+          - name: full
+            command: infra/test.sh --full checks unit simulator e2e compatibility debian-testing readme
+          - name: apps
+            command: infra/test.sh --full stories
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

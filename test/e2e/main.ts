@@ -8,10 +8,11 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { OutputQueue } from '../support/output-queue.ts';
+import { parseShard } from '../support/shard.ts';
 import { removeLeftovers } from './runner/leftovers.ts';
 import { summary } from './runner/report.ts';
 import { type Result, runFile } from './runner/run-file.ts';
-import { parseShard, selectFiles, shareOf } from './runner/select.ts';
+import { matches, selectFiles, shareOf } from './runner/select.ts';
 import { shortRun } from './support/long.ts';
 
 async function runFiles(names: readonly string[], jobs: number): Promise<Result[]> {
@@ -47,7 +48,7 @@ const shard =
   parseShard(values.shard) ?? fail(`--shard ${values.shard}: must be K/N, with K from 1 to N`);
 if (values.short) process.env[shortRun] = '1';
 const files = selectFiles(positionals);
-const unknown = positionals.filter((prefix) => !files.some((name) => name.startsWith(prefix)));
+const unknown = positionals.filter((prefix) => !files.some((name) => matches(name, prefix)));
 if (unknown.length > 0) fail(`no end-to-end test matches ${unknown.join(', ')}`);
 const { selected, leftOut } = shareOf(files, shard, values.short);
 if (selected.length + leftOut.length === 0) fail(`--shard ${values.shard} has no files`);

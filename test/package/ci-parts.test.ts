@@ -1,7 +1,7 @@
 /** The jobs of a pull request together run what infra/test.sh runs without arguments. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { root, run } from './tools.ts';
@@ -15,7 +15,9 @@ interface Step {
 interface Job {
   readonly needs?: string;
   readonly if?: string;
-  readonly strategy?: { readonly matrix: { readonly include: readonly { part: string }[] } };
+  readonly strategy?: {
+    readonly matrix: { readonly include: readonly { part: string; command: string }[] };
+  };
   readonly steps: readonly Step[];
 }
 
@@ -37,6 +39,7 @@ function commandsOf(args: readonly string[], status = 0): Promise<string[]> {
     follow_part() { echo "\${started[$1]}"; return ${status}; }
     finish_part() { follow_part "$1"; }
     build_if_stale() { :; }
+    open_record() { :; }
     run_parts`;
   return inScript(script, args);
 }
@@ -92,6 +95,35 @@ test('CI: a part fails → its job fails, and so does the job "tests"', async ()
   for (const RESULT of ['failure', 'cancelled']) await assert.rejects(run(verdict, { RESULT }));
 });
 
+test('CI: the nightly jobs together → each command of --full exactly once', async () => {
+  const nightly: string[] = [];
+  for (const { command } of jobOf('nightly', 'tests').strategy?.matrix.include ?? []) {
+    const [script, ...args] = command.split(' ');
+    assert.equal(script, 'infra/test.sh');
+    nightly.push(...(await commandsOf(args)));
+  }
+  assert.deepEqual(nightly.sort(), (await commandsOf(['--full'])).sort());
+});
+
+test('infra/test.sh: --full → a part for each end-to-end file and each story', async () => {
+  const stories = await filesOf(['apps/stories/']);
+  assert.deepEqual(
+    (await commandsOf(['--full'])).filter((command) => command.endsWith('.test.ts')),
+    [
+      ...(await filesOf([])).map((name) => `npm run --silent e2e -- ${name}.test.ts`),
+      ...stories.map((name) => `test/e2e/apps/start.sh ${basename(name)}.test.ts`),
+    ],
+  );
+  assert.ok(stories.includes('apps/stories/desk-updates'));
+  assert.deepEqual(await filesOf(['apps/stories/desk.test.ts']), ['apps/stories/desk']);
+});
+
+test('infra/test.sh: a file, story or shard of --full fails → the run fails', async () => {
+  for (const part of ['unit', 'e2e', 'stories']) {
+    await assert.rejects(commandsOf(['--full', part], 1), { stderr: '' });
+  }
+});
+
 test('infra/test.sh: --full → ends with Debian testing and the README', async () => {
   const last = ['test/e2e/systems/debian-testing.sh', 'test/package/readme.sh'];
   assert.deepEqual((await commandsOf(['--full'])).slice(-2), last);
@@ -99,7 +131,14 @@ test('infra/test.sh: --full → ends with Debian testing and the README', async 
 });
 
 test('infra/test.sh: a wrong part or shard → refused, instead of passing without tests', async () => {
-  for (const args of [['units'], [''], ['readme'], ['e2e:1'], ['e2e:1/2', 'e2e:2/2']]) {
+  for (const args of [
+    ['units'],
+    [''],
+    ['readme'],
+    ['stories'],
+    ['e2e:1'],
+    ['e2e:1/2', 'e2e:2/2'],
+  ]) {
     await assert.rejects(commandsOf(args), /usage: /, args.join(' '));
   }
   await assert.rejects(filesOf(['--shard', '5/4']), /must be K\/N/);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { groupsOf, type TestFile } from './test-groups.ts';
+import { groupsOf, shareOf, type TestFile } from './test-groups.ts';
 
 const files: readonly TestFile[] = [
   { name: 'a/one.slow.test.ts', isShortened: false },
@@ -44,5 +44,15 @@ describe('groups of test files', () => {
     assert.deepEqual(groupsOf(plain, 'slow', 2, ['a/plain.test.ts']), [
       { files: ['a/plain.test.ts'], isSlow: true },
     ]);
+  });
+});
+
+describe('shards of test files', () => {
+  it('two shards → each file is in one, with the others of its folder', () => {
+    const names = files.map(({ name }) => name);
+    assert.deepEqual(
+      [1, 2].map((number) => shareOf(names, { number, count: 2 })),
+      [names.slice(0, 3), names.slice(3)],
+    );
   });
 });

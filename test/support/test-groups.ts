@@ -1,5 +1,6 @@
 /** Divides the unit test files of a run into groups, each of which runs in its own process. */
 import { dirname } from 'node:path';
+import type { Shard } from './shard.ts';
 
 export type Scope = 'fast' | 'slow' | 'all';
 
@@ -27,6 +28,10 @@ function deal(names: readonly string[], count: number): string[][] {
   return Array.from({ length: count }, (_, part) =>
     names.filter((name) => folders.indexOf(dirname(name)) % count === part),
   );
+}
+
+export function shareOf(names: readonly string[], { number, count }: Shard): string[] {
+  return deal(names, count)[number - 1] ?? [];
 }
 
 /** These modules take about as long as the others, and each half loads little of the other. */

@@ -1,6 +1,7 @@
 /** Chooses the files of an end-to-end run, and their order. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Shard } from '../../support/shard.ts';
 
 /**
  * The longest files, longest first: a long file that starts last would run alone at the end. Take
@@ -58,6 +59,11 @@ const shortFile = /^(agent|runner|runtime|smoke)\//;
 const onRequest = /^(apps\/stories|systems)\//;
 const suffix = '.test.ts';
 
+/** A prefix that ends with `.test.ts` selects one file, even if its name begins other names. */
+export function matches(name: string, prefix: string): boolean {
+  return `${name}${suffix}`.startsWith(prefix);
+}
+
 export function selectFiles(prefixes: readonly string[]): string[] {
   const names = readdirSync(join(import.meta.dirname, '..'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith(suffix))
@@ -65,24 +71,12 @@ export function selectFiles(prefixes: readonly string[]): string[] {
     .filter((name) =>
       prefixes.length === 0
         ? !onRequest.test(name)
-        : prefixes.some((prefix) => name.startsWith(prefix)),
+        : prefixes.some((prefix) => matches(name, prefix)),
     )
     .sort();
   const first = longest.filter((name) => names.includes(name));
   const last = names.filter((name) => shortFile.test(name));
   return [...first, ...names.filter((name) => ![...first, ...last].includes(name)), ...last];
-}
-
-/** One of `count` shares of the files, for one of as many machines. The first has the number 1. */
-export interface Shard {
-  readonly number: number;
-  readonly count: number;
-}
-
-/** Reads a text such as `2/4`. */
-export function parseShard(text: string): Shard | undefined {
-  const [number = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(text)?.slice(1).map(Number) ?? [];
-  return number >= 1 && number <= count ? { number, count } : undefined;
 }
 
 /** Deals the files out in turn, so that the longest ones go to different shards. */
