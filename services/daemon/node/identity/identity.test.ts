@@ -18,89 +18,23 @@ import * as fc from 'fast-check';
 import { type Clock, systemClock } from '#lib/clock';
 import { systemDisk } from '#lib/disk/system-disk';
 import { ShoalError } from '#lib/errors';
-import { newId } from '#lib/ids';
 import { nullLogger } from '#lib/log';
 import { seededRandom, systemRandom } from '#lib/random';
-import { RpcServer } from '#lib/rpc/server';
 import { systemTransport } from '#lib/rpc/transport';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { CaService } from '#manager/nodes/ca/ca-service';
-import { createClusterSecurity, rootCaOf } from '#manager/nodes/ca/cluster-security';
-import { standingOf } from '#manager/nodes/ca/standing';
-import { createTestStore } from '#manager/state/store/testing/test-store';
+import { createClusterSecurity } from '#manager/nodes/ca/cluster-security';
 import type { Store } from '#manager/state/store/types';
-import {
-  CAService,
-  Cluster,
-  ClusterSpec,
-  Node,
-  NodeCAService,
-  NodeRole,
-  NodeSpecAvailability,
-} from '#proto/gen/swarm';
+import { Node, NodeRole, NodeSpecAvailability } from '#proto/gen/swarm';
 import { bootstrapIdentity } from './bootstrap.ts';
 import { IdentityFiles } from './files.ts';
 import { joinCluster } from './join.ts';
-import { expiryProblem, type Material, materialOf, serverTlsOf } from './material.ts';
+import { expiryProblem, type Material, materialOf } from './material.ts';
 import { CertificateRenewer, renewalTimeMs } from './renewer.ts';
+import { TestCluster } from './testing/test-cluster.ts';
 
 const dayMs = 86_400_000;
 const deps = { transport: systemTransport, clock: systemClock, random: systemRandom };
 const { signal } = new AbortController();
-
-/** A cluster with one manager: a store, its CA and an RPC server on a free port. */
-class TestCluster {
-  readonly security = createClusterSecurity(systemRandom, systemClock.now());
-  readonly store: Store;
-  readonly manager: Material;
-  server: RpcServer | undefined;
-  address = '';
-  /** Instead of `address`. */
-  advertised: string | undefined;
-
-  constructor(clock: Clock = systemClock) {
-    this.store = createTestStore(clock);
-    const nodeId = newId(systemRandom);
-    this.manager = bootstrapIdentity(
-      this.security,
-      nodeId,
-      systemClock.now(),
-      systemRandom,
-    ).material;
-  }
-
-  /** With `leader`, this manager is a follower that redirects to it. */
-  async start(leader?: string, store: Store = this.store): Promise<this> {
-    if (this.store.view.cluster.size === 0) {
-      const cluster = Cluster.create({
-        id: this.security.clusterId,
-        spec: ClusterSpec.create(),
-        rootCa: rootCaOf(this.security),
-      });
-      await this.store.update((tx) => tx.create('cluster', cluster));
-    }
-    const service = new CaService({
-      ...{ ...deps, store, log: nullLogger },
-      leaderAddress: () => leader,
-      ownAddress: () => this.advertised ?? this.address,
-    });
-    const rules = {
-      organization: this.security.clusterId,
-      standingOf: (nodeId: string) => standingOf(nodeId, store.view, false),
-    };
-    this.server = new RpcServer({ rules }, { clock: systemClock, log: nullLogger });
-    this.server.handle(CAService, service.caHandlers);
-    this.server.handle(NodeCAService, service.nodeCaHandlers);
-    const endpoint = { host: '127.0.0.1', port: 0 };
-    const port = await this.server.listenTls(endpoint, serverTlsOf(this.manager));
-    this.address = `127.0.0.1:${port}`;
-    return this;
-  }
-
-  async stop(): Promise<void> {
-    await this.server?.stop(0);
-  }
-}
 
 /** Real time, but every wait ends at once and advances the clock by its length. */
 function hastyClock(): Clock {
