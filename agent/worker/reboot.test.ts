@@ -54,7 +54,7 @@ test('reboot: a manager answers in time → FAILED, so that the managers replace
     node.clock.advance(managersWaitMs - 1);
     await node.complete([taskOf('a')]);
     await node.until('failed', () => node.stateOf('a') === TaskState.FAILED);
-    assert.match(statusOf(node, 'a')?.err ?? '', /ended while its node was down/);
+    assert.match(statusOf(node, 'a')?.err ?? '', /while its node was down or containerd restarted/);
     assert.equal(node.runtime.starts.size, 0);
   }));
 

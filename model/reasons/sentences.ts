@@ -66,8 +66,9 @@ const sentences = {
   'out-of-memory': (fields) =>
     `${exited(fields)}: killed by the kernel: it used more memory than its limit`,
   'shim-died': (fields) => `${exited(fields)}: killed because its containerd shim died`,
+  // The node cannot tell these apart: a containerd that starts ends the containers of a hanging shim.
   'machine-stopped': () =>
-    'task: exit code is not known: the container ended while its node was down',
+    'task: exit code is not known: the container ended while its node was down or containerd restarted',
   'end-unknown': () => 'task: container is not running and how it ended is not known',
   'container-removed': () => 'task: container is gone: something other than Swarm removed it',
   killed: ({ detail }) =>
