@@ -320,7 +320,7 @@ function schemeSections(scheme: Scheme, settings: Settings): string[] {
       useSlot,
     ]),
     ...section(`backend successor-${scheme}`, [
-      ...(settings.hasFilters ? [useFilter, ...keyedServerLines(scheme)] : []),
+      ...(settings.hasFilters ? [useFilter, ...keyedServerLines(scheme, protocol)] : []),
       `server worker unix@/${hopSocket(scheme)} send-proxy-v2 ${protocol}`,
     ]),
   ];

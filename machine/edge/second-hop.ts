@@ -1,9 +1,10 @@
 /**
  * The rules that send a request into the proxy again before it waits, so that it is dropped if its
- * client leaves. HAProxy 3.0 reads nothing from an HTTP/1 client until it connects to a server.
+ * client leaves. HAProxy notices that reliably only once it has connected to a server: until then,
+ * 3.0 reads nothing from an HTTP/1 client, and 3.2 misses the close of an HTTP/2 connection behind a body.
  *
- * Most requests take HTTP/2, on which the first hop cancels them. Upgrades and large requests need
- * HTTP/1.1. They carry a key, which is in a table for as long as their first hop lasts.
+ * Each request carries a key, which is in a table for as long as its first hop lasts. Most take HTTP/2.
+ * Upgrades and large requests need HTTP/1.1.
  */
 import type { Scheme } from './types.ts';
 
@@ -39,12 +40,10 @@ const isFirstHop = '{ var(txn.hops) -m found }';
 
 /** For `http-request`. `hold` is the route's entry for a hold, which begins with the time of its end. */
 export function secondHopRules(hold: string): string[] {
-  const kinds = ['{ fc_http_major 1 }', isLarge, isUnsized];
   const isInForce = `{ ${hold},field(1,:),set-var(txn.until) -m found } { date(0,ms),sub(txn.until) lt 0 }`;
   return [
-    // A hop by HTTP/2 has no key, so all that could hop again after it must get one.
     `set-var(txn.hops) int(1) if ${isInForce} !${hasKey}`,
-    `unset-var(txn.target) if ${kinds.map((kind) => `${isFirstHop} ${kind}`).join(' || ')}`,
+    `unset-var(txn.target) if ${isFirstHop}`,
     // A request without a slot goes to the current worker as the client has sent it.
     'allow unless routed',
   ];
@@ -56,13 +55,18 @@ export const mayBeAbandoned: string =
   `{ fc_pp_unique_id,table_gpc0(${hopsTable}) gt 0 }`;
 
 /**
- * The condition that a request came during a hold, has no key, and is too large for the buffers. Only
- * gRPC can be all that. If it has waited for its login service, its client could have left unnoticed.
+ * The condition that a request came during a hold, not by the spool, and is too large for the buffers.
+ * Only gRPC can be all that. If it has waited for its login service, its client could have left
+ * unnoticed.
  */
-export const hasOverflowed: string = `${isFirstHop} { req.body_len gt ${bufferedBytesMax} }`;
+export const hasOverflowed: string = `${hasKey} !{ fc_pp_unique_id -m beg ${spooledMark} } { req.body_len gt ${bufferedBytesMax} }`;
 
-/** For the backend of the second hop. Without a daemon, a request for the spool gets 503. */
-export function keyedServerLines(scheme: Scheme): string[] {
+/**
+ * For the backend of the second hop. `h2` are the arguments of a server with HTTP/2. Without a daemon,
+ * a request for the spool gets 503.
+ */
+export function keyedServerLines(scheme: Scheme, h2: string): string[] {
+  const hasOwnKey = '{ var(txn.key) -m found }';
   const setKey = (mark: string, kind: string): string =>
     `http-request set-var-fmt(txn.key) ${mark}%[uuid] if ${isFirstHop} ${kind}`;
   const server = (name: string, socket: string): string =>
@@ -70,11 +74,13 @@ export function keyedServerLines(scheme: Scheme): string[] {
   return [
     'no option redispatch',
     ...[isLarge, isChunked, isUnsized].map((kind) => setKey(spooledMark, kind)),
-    setKey('', '{ req.fhdr(upgrade) -m found } !{ var(txn.key) -m found }'),
+    setKey('', `!${hasOwnKey}`),
     `http-request track-sc2 var(txn.key) table ${hopsTable}`,
     `use-server spool if { var(txn.key) -m beg ${spooledMark} }`,
-    'use-server direct if { var(txn.key) -m found }',
+    `use-server direct if ${hasOwnKey} { req.fhdr(upgrade) -m found }`,
+    `use-server direct-h2 if ${hasOwnKey}`,
     server('spool', spoolSocket(scheme)),
     server('direct', hopSocket(scheme)),
+    `${server('direct-h2', hopSocket(scheme))} ${h2}`,
   ];
 }

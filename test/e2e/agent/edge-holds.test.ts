@@ -3,10 +3,12 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { Agent, createServer } from 'node:http';
+import { Agent, createServer, type OutgoingHttpHeaders } from 'node:http';
+import type { ClientHttp2Session } from 'node:http2';
 import { connect } from 'node:net';
 import { test } from 'node:test';
-import { waitingMax } from '#machine/edge/holds';
+import { holdsTable, waitingMax } from '#machine/edge/holds';
+import { hopsTable } from '#machine/edge/second-hop';
 import { spoolBytesMax } from '#machine/edge/spool';
 import { backendOf, desiredOf, routeOf } from '#machine/edge/testing/samples';
 import type { EdgeBackend, EdgeDesired, EdgeRoute } from '#machine/edge/types';
@@ -23,19 +25,16 @@ function serving(backends: readonly EdgeBackend[], rest: Partial<EdgeRoute> = {}
   return desiredOf([routeOf('a.test', backends, { allowsHttp: true, ...rest })]);
 }
 
-function untilWaiting(edge: Edge, count: number): Promise<unknown> {
-  return waitFor(`${count} waiting requests`, 60_000, async () => {
-    const counts = [...(await edge.ask('show table holds')).matchAll(/conn_cur=(\d+)/g)];
+function untilTracked(edge: Edge, table: string, count: number): Promise<unknown> {
+  return waitFor(`${count} requests in the table ${table}`, 60_000, async () => {
+    const counts = [...(await edge.ask(`show table ${table}`)).matchAll(/conn_cur=(\d+)/g)];
     return counts.reduce((sum, [, each]) => sum + Number(each), 0) === count || undefined;
   });
 }
 
-/** Resolves when the first hops of all large requests have ended. */
-function untilHopsEnd(edge: Edge): Promise<unknown> {
-  const isOver = async (): Promise<boolean> =>
-    !/conn_cur=[^0]/.test(await edge.ask('show table hops'));
-  return waitFor('the end of the first hops', 60_000, isOver);
-}
+const untilWaiting = (edge: Edge, count: number) => untilTracked(edge, holdsTable, count);
+/** Resolves when all but `count` first hops have ended. */
+const untilHops = (edge: Edge, count: number) => untilTracked(edge, hopsTable, count);
 
 function refusalOf({ status, headers }: Answer): unknown[] {
   return [status, headers['retry-after']];
@@ -138,6 +137,35 @@ test('hold: the client leaves → its request never runs', options, async (t) =>
 });
 
 test(
+  'hold: an HTTP/2 client only closes its connection, or resets one stream → just those are dropped',
+  options,
+  async (t) => {
+    const { backend, seen } = await startApp(t, 'app');
+    const edge = await Edge.open(t);
+    await edge.proxy.apply(serving([], { hold }));
+    const [cut, open] = [edge.http2('a.test'), edge.http2('a.test')];
+    t.after(() => open.destroy());
+    const [, socket] = await once(cut, 'connect');
+    const post = (session: ClientHttp2Session, path: string, headers: OutgoingHttpHeaders) =>
+      session.request({ ':method': 'POST', ':path': path, ...headers }).end('data');
+    const sized = { 'content-length': 4 };
+    for (const headers of [sized, { 'content-type': 'application/grpc' }]) {
+      post(cut, '/gone', headers).on('error', () => undefined);
+    }
+    const reset = post(open, '/gone', sized);
+    await untilWaiting(edge, 3);
+    const answer = once(post(open, '/stays', sized).resume(), 'response');
+    await untilWaiting(edge, 4);
+    socket.destroy();
+    reset.close(8);
+    await untilWaiting(edge, 1);
+    await edge.proxy.apply(serving([backend]));
+    assert.equal((await answer)[0][':status'], 200);
+    assert.deepEqual(seen, ['POST /stays']);
+  },
+);
+
+test(
   'hold: the client of a large request or a WebSocket leaves → the task gets nothing',
   options,
   async (t) => {
@@ -194,7 +222,7 @@ test('hold: uploads wait → each arrives whole; one that exceeds the memory get
   huge.write(Buffer.alloc(spoolBytesMax + 1_000_000));
   assert.match(String(await once(huge, 'data')), /^HTTP\/1.1 503 .*retry-after/s);
   huge.destroy();
-  await untilHopsEnd(edge);
+  await untilHops(edge, 0);
   const bodies = [20_000, 100_000, 1_000_000].map((size) =>
     Array.from({ length: size }, (_, at) => at).join(),
   );
@@ -277,7 +305,7 @@ test(
     await untilWaiting(edge, 4);
     left.abort();
     await Promise.all(gone);
-    await untilHopsEnd(edge);
+    await untilHops(edge, 2);
     await edge.proxy.apply(withSite(serving([login.backend])));
     assert.equal(await answer, 'app');
     assert.deepEqual(refusalOf(await grpc), [503, '5']);
