@@ -61,6 +61,8 @@ own_files() {
   own_etc_file "$1" hostname
   own_etc_file "$1" hosts
   own_etc_file "$1" resolv.conf
+  # As under systemd. This comes after the mount of /dev/null, which would inherit the flags.
+  mount -o remount,bind,nosuid,nodev,noexec /run
   # systemd does the same on a real machine. Volumes with shared propagation need it.
   mount --make-rshared /
 }

@@ -13,7 +13,9 @@ if [[ ! -e /run/data ]]; then
   mount --bind "$data/../folders" /var/local
   # libfaketime names its shared memory by pid, and hosts have the same pids.
   mount -t tmpfs tmpfs /dev/shm
-  cp "$("$(dirname "$0")/../../../infra/fetch.sh" busybox)" /run/busybox
+  # A copy in /run could not be executed.
+  : >/run/busybox
+  mount --bind --read-only "$("$(dirname "$0")/../../../infra/fetch.sh" busybox)" /run/busybox
 fi
 # As under sudo. The stored containers were created with a higher limit.
 ulimit -c 0

@@ -270,8 +270,6 @@ describe('user namespaces', () => {
   before(async () => {
     await lab.up('--managers', '1', '--workers', '1');
     await lab.loadImages(['m1', 'w1']);
-    // As on a real machine. A user namespace cannot take these flags away.
-    await lab.mustExec('w1', 'mount', '-o', 'remount,bind,nosuid,nodev,noexec', '/run');
     mkdirSync(files, { mode: 0o755 });
     writeFileSync(join(files, 'key'), 'hidden', { mode: 0o600 });
     await shoal('secret create key', join(files, 'key'));
