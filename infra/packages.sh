@@ -55,7 +55,7 @@ packages_test() {
   printf '%s\n' chromium:chromium docker-compose:docker-compose nats-server:nats-server \
     mkfs.ext4:e2fsprogs ssh-add:openssh-client conntrack:conntrack pebble:pebble \
     sqlite3:sqlite3 fusermount3:fuse3 setfattr:attr setfacl:acl mmdebstrap:mmdebstrap \
-    faketime:faketime unpigz:pigz igzip:isal apt-ftparchive:apt-utils gpg:gnupg gpgv:gpgv \
+    faketime:faketime zstd:zstd unpigz:pigz igzip:isal apt-ftparchive:apt-utils gpg:gnupg gpgv:gpgv \
     git:git xz:xz-utils openssl:openssl "$DEBIAN_KEYRING:debian-archive-keyring"
   # The newest Node.js needs this library.
   printf '%s\n' "/usr/lib/$(uname -m)-linux-gnu/libatomic.so.1:libatomic1"

@@ -60,6 +60,11 @@ export const suites: Readonly<Record<string, Suite>> = {
     rounds: 3,
     against: 'labs',
   },
+  'log-search': {
+    about: "a search of 1 GB of logs, compared with 'zstd -dc | grep'",
+    run: async (options) => (await import('./log-search.ts')).runLogSearch(options),
+    rounds: 3,
+  },
   images: {
     about: 'a task whose image another node has, compared with a registry',
     run: async (options) => (await import('./images.ts')).runImages(options),

@@ -2,16 +2,18 @@
 import { request } from 'node:http';
 import type { Cluster } from '../cluster/cluster.ts';
 import { hostsOf } from '../cluster/cluster.ts';
-import { createService } from '../cluster/swarm-api.ts';
+import { createService, wantedTasks } from '../cluster/swarm-api.ts';
 import { HttpClient } from '../http.ts';
 import type { Measurement } from '../skeleton/measurement.ts';
 import { awaitRunning } from '../skeleton/replicas.ts';
-import { pause } from '../until.ts';
+import { pause, until } from '../until.ts';
+import { makeAccessLines } from './access-lines.ts';
 import { withContainer } from './container.ts';
 
 const lineBytes = 100;
 /** Less than what each engine keeps of a log. */
 const lines = 200_000;
+const taskBytes = 50_000_000;
 const replicas = 5;
 const readMs = 120_000;
 /** More than enough for a container to print everything, and for its engine to store it. */
@@ -69,26 +71,51 @@ export function systemMs(cluster: Cluster): number {
   return hostsOf(cluster).reduce((sum, host) => sum + cluster.systemCpuMs(host), 0);
 }
 
+async function usedIn(cluster: Cluster, host: string, ms: number): Promise<number> {
+  const before = cluster.systemCpuMs(host);
+  await pause(ms);
+  return cluster.systemCpuMs(host) - before;
+}
+
 export const containerLogs: Measurement = {
   name: 'container logs',
   async run({ cluster }) {
     const [host = ''] = cluster.workers;
     const socket = cluster.socket(host);
     const client = new HttpClient(socket);
-    const usedIn = async (ms: number): Promise<number> => {
-      const before = cluster.systemCpuMs(host);
-      await pause(ms);
-      return cluster.systemCpuMs(host) - before;
-    };
     return withContainer(client, printer(lines), async (id) => {
       await pause(1_000);
-      const idle = await usedIn(writeMs);
+      const idle = await usedIn(cluster, host, writeMs);
       await client.must('POST', `/containers/${id}/kill?signal=USR1`);
-      const logWritten = ((await usedIn(writeMs)) - idle) / megabytes(lines);
+      const logWritten = ((await usedIn(cluster, host, writeMs)) - idle) / megabytes(lines);
       const path = `/containers/${id}/logs?stdout=1&stderr=1`;
       const { perSecond, cpuPerMb } = await read(cluster, socket, path, lines);
       return { logWritten, logRead: perSecond, logReadCpu: cpuPerMb };
     });
+  },
+};
+
+/** A task's log is compressed, which that of `docker run` is not. */
+export const taskLogs: Measurement = {
+  name: 'task logs',
+  async run({ cluster, client, leader }) {
+    const [host = ''] = cluster.workers;
+    const print = `for i in 1 2 3 4 5; do cat /lines; sleep 0.5; done`;
+    const script = `${makeAccessLines(taskBytes / 5)}; trap '${print}' USR1; echo ready`;
+    const command = ['sh', '-c', `${script}; while :; do sleep 0.2; done`];
+    const init = { name: 'writer', replicas: 1, command, on: host };
+    await createService(client, init);
+    await awaitRunning(client, init);
+    const path = `/services/${init.name}/logs?stdout=1`;
+    await until({ what: 'the task has its lines', deadlineMs: readMs, periodMs: 500 }, async () => {
+      return (await download(cluster.socket(leader), path)) > 0 || undefined;
+    });
+    const [task] = await wantedTasks(client, init.name);
+    const kill = `/containers/${task?.Status.ContainerStatus?.ContainerID}/kill?signal=USR1`;
+    const idle = await usedIn(cluster, host, 2 * writeMs);
+    const using = usedIn(cluster, host, 2 * writeMs);
+    await new HttpClient(cluster.socket(host)).must('POST', kill);
+    return { taskLogWritten: ((await using) - idle) / (taskBytes / 1e6) };
   },
 };
 

@@ -5,7 +5,7 @@ import type { Metric } from '../../measure/report.ts';
 import { runRounds } from '../skeleton/rounds.ts';
 import { execs, remoteExecs } from './exec.ts';
 import { followedLogs } from './followed-logs.ts';
-import { containerLogs, serviceLogs } from './logs.ts';
+import { containerLogs, serviceLogs, taskLogs } from './logs.ts';
 
 const atMost = ratioAtMost(1);
 const atLeast = ratioAtLeast(1);
@@ -20,6 +20,7 @@ const metrics: readonly Metric[] = [
   { id: 'remoteNodeMemory', what: '  peak memory growth, node', unit: 'MB' },
   { id: 'remoteManagerMemory', what: '  peak memory growth, manager', unit: 'MB' },
   { id: 'logWritten', what: 'log written, CPU', unit: 'ms/MB', goal: atMost },
+  { id: 'taskLogWritten', what: '  of a task', unit: 'ms/MB', goal: ratioAtMost(0.5) },
   { id: 'logRead', what: 'docker logs', unit: 'MB/s', goal: atLeast },
   { id: 'logReadCpu', what: '  CPU', unit: 'ms/MB', goal: atMost },
   { id: 'serviceLogRead', what: 'docker service logs', unit: 'MB/s', goal: atLeast },
@@ -37,7 +38,7 @@ const metrics: readonly Metric[] = [
   { id: 'resumedMemoryPrivate', what: '    private', unit: 'MB' },
 ];
 
-const measurements = [execs, remoteExecs, containerLogs, serviceLogs, followedLogs];
+const measurements = [execs, remoteExecs, containerLogs, taskLogs, serviceLogs, followedLogs];
 
 export function runInteractive(options: BenchOptions): Promise<boolean> {
   return runRounds({ measurements, metrics }, options);

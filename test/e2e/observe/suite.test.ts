@@ -10,6 +10,7 @@ import { bugReportTests } from './bug-report.ts';
 import { dashboardTests } from './dashboard.ts';
 import { eventTests } from './events.ts';
 import { historyTests } from './history.ts';
+import { logTests } from './logs.ts';
 import { metricsFlags, metricsTests } from './metrics.ts';
 import { natsFlags, natsTests, startNats } from './nats.ts';
 
@@ -25,6 +26,7 @@ describe('one manager and one worker', () => {
   describe('autoscaling and rebalancing', autoscaleTests);
   describe('events', eventTests);
   describe('history', historyTests);
+  describe('logs', logTests);
   describe('alerts', alertTests);
   describe('bug report', bugReportTests);
   describe('metrics', metricsTests);
