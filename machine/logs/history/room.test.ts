@@ -23,7 +23,7 @@ test('any disk → logs get at most their share, and never make it full', async 
   await fc.assert(property, { seed: 114 });
 });
 
-test('any files → the rest fits, the oldest go first, and a service below an equal share loses none', () => {
+test('any files → the rest fits, the oldest go first, and a service below an equal share loses none', async () => {
   const file: fc.Arbitrary<KeptFile> = fc.record({
     bytes: fc.integer({ min: 1, max: 100 }),
     modifiedMs: fc.nat(100),
@@ -52,5 +52,5 @@ test('any files → the rest fits, the oldest go first, and a service below an e
       assert.ok(lost.every(({ modifiedMs }) => modifiedMs <= keptMs));
     }
   });
-  fc.assert(property, { seed: 114 });
+  await fc.assert(property, { seed: 114 });
 });
