@@ -108,13 +108,26 @@ function expressionOf({ text, isRegexp, ignoresCase }: LinePattern): RegExp {
   }
 }
 
-/** Throws `invalid_argument` for a pattern that is empty, too long or wrong. */
-export function lineFinder(pattern: LinePattern, clock: Clock): FindLines {
+/**
+ * Throws `invalid_argument` for a pattern that is empty, too long or wrong. `onWaited` gets the time
+ * that a call has waited for other searches.
+ */
+export function lineFinder(
+  pattern: LinePattern,
+  clock: Clock,
+  onWaited?: (ms: number) => void,
+): FindLines {
   const wanted = Buffer.from(pattern.text);
   if (wanted.length === 0 || wanted.length > patternBytesMax || wanted.includes(lineFeed)) {
     throw invalid(`the text to search for must be one line of 1 to ${patternBytesMax} bytes`);
   }
   if (!pattern.isRegexp && !pattern.ignoresCase) return async (text) => findText(text, wanted);
   const expression = expressionOf(pattern);
-  return (text) => turns.run(() => ask(expression, text, clock));
+  return (text) => {
+    const beginMs = clock.monotonic();
+    return turns.run(() => {
+      onWaited?.(clock.monotonic() - beginMs);
+      return ask(expression, text, clock);
+    });
+  };
 }

@@ -2,9 +2,11 @@
  * One place to ask about a container of this node, no matter whether a task of a service or
  * `docker run` made it.
  */
+
 import { ShoalError } from '#lib/errors';
 import type { RunCommand } from '#lib/process/command';
 import { abortable } from '#lib/signal';
+import { removedLogMs } from '#model/logging/removed-log';
 import type { ProcessStreams } from '../runtime/process.ts';
 import type { AttachOptions, ContainerInfo, Containers, Runtime } from '../runtime/types.ts';
 import { ContainerFiles, type ContainerFilesDeps } from './container-files.ts';
@@ -119,9 +121,9 @@ export class NodeContainers {
     }
   }
 
-  /** Removes the container of a task. Its anonymous volumes stay until the task is removed. */
+  /** Removes the container of a task. Its log is kept, and its anonymous volumes stay with the task. */
   removeOfTask(id: string): Promise<void> {
-    return this.#runtime.remove(id);
+    return this.#runtime.remove(id, removedLogMs);
   }
 
   kill(id: string, signal: string): Promise<void> {

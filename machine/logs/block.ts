@@ -21,8 +21,8 @@ const runBytesMax = 64 * 1024;
 export interface Block {
   readonly heads: Buffer;
   readonly text: Buffer;
-  /** The block stands for one that cannot be read, and its only line says so. */
-  readonly isDamaged?: true;
+  /** Its only line says which lines are missing in its place. A search always shows it. */
+  readonly isNotice?: true;
 }
 
 /** A block in a file. */
@@ -72,6 +72,20 @@ export function blockOf(frames: Buffer): StoredBlock {
   for (const [index, run] of runs.entries()) writeFrameHead(heads, index * frameHeadBytes, run);
   const block = { heads, text: Buffer.from(frames.subarray(0, end)) };
   return { firstMs, lastMs, frameBytes: at, load: () => block };
+}
+
+export const removedNotice = 'lines were removed from the disk while this log was read';
+
+export function noticeBlock(notice: string, timeMs: number): StoredBlock {
+  const text = Buffer.from(`[${notice}]\n`);
+  const heads = Buffer.alloc(frameHeadBytes);
+  writeFrameHead(heads, 0, { kind: 'stderr', length: text.length, timeMs, timeNs: 0, rawEnd: 0 });
+  return {
+    firstMs: timeMs,
+    lastMs: timeMs,
+    frameBytes: 0,
+    load: () => ({ heads, text, isNotice: true }),
+  };
 }
 
 /** Calls `visit` with the head of each run, marks included, and the offset of its text. */

@@ -10,6 +10,7 @@
 import { mkdir, open, rm, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { explain } from '#lib/errors';
+import { Limiter } from '#lib/limiter';
 import { createFifos } from '#lib/linux/files';
 import { settleAll } from '#lib/signal';
 import { isFifo, PipeEnds } from '../pipes/fifo.ts';
@@ -95,6 +96,8 @@ export class ContainerLog extends LogChanges {
   /** Empty if the output comes through pipes. */
   readonly #copiers: readonly RawCopier[];
   readonly #piped: PipedLog;
+  /** Copies and erasures take turns. */
+  readonly #turns = new Limiter(1);
   /** Whether a write of piped output has failed. Only the first failure is logged. */
   #isFailing = false;
 
@@ -147,19 +150,24 @@ export class ContainerLog extends LogChanges {
   }
 
   /** Copies a batch of each stream. Returns whether there is more to copy. */
-  async copyBatch(atEnd: boolean): Promise<boolean> {
-    let more = false;
-    for (const copier of this.#copiers) {
-      if (await copier.copyBatch(atEnd)) more = true;
-    }
-    this.changed();
-    return more;
+  copyBatch(atEnd: boolean): Promise<boolean> {
+    return this.#turns.run(async () => {
+      let more = false;
+      for (const copier of this.#copiers) {
+        if (await copier.copyBatch(atEnd)) more = true;
+      }
+      this.changed();
+      return more;
+    });
   }
 
-  /** Removes all lines that have been copied. See `SegmentWriter.erase`. */
-  async erase(beforeRemoval: () => Promise<void>): Promise<void> {
-    for (const copier of this.#copiers) await copier.erase();
-    await this.writer.erase(beforeRemoval);
+  /** Removes all output so far, copied or not. See `SegmentWriter.erase`. */
+  erase(beforeRemoval: () => Promise<void>): Promise<void> {
+    return this.#turns.run(async () => {
+      const ends = await Promise.all(this.#copiers.map((copier) => copier.erase()));
+      await this.writer.erase(Object.assign({}, ...ends), beforeRemoval);
+      if (this.isComplete) await this.#closeFiles();
+    });
   }
 
   /** Closes the log and removes the raw files. Call this when everything has been copied. */
@@ -173,8 +181,12 @@ export class ContainerLog extends LogChanges {
     if (this.isComplete) return;
     this.setComplete();
     await this.#piped.finish();
+    await this.#turns.run(() => this.#closeFiles());
+    this.changed();
+  }
+
+  async #closeFiles(): Promise<void> {
     for (const copier of this.#copiers) await copier.close();
     await this.writer.close();
-    this.changed();
   }
 }

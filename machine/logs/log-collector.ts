@@ -8,6 +8,7 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Clock, sleep, within } from '#lib/clock';
 import { explain, unlessMissing } from '#lib/errors';
+import { KeyedMutex } from '#lib/keyed-mutex';
 import type { Logger } from '#lib/log';
 import { Pacer } from '#lib/pacer';
 import { Wakeup } from '#lib/signal';
@@ -31,9 +32,10 @@ import {
 import { copyPace, type LogLimits, limitsOf, taskLimitsOf } from './limits.ts';
 import type { LogChanges } from './log-changes.ts';
 import { readLog } from './log-reader.ts';
+import { saveOwner } from './owner-file.ts';
 import type { LogMark } from './piped-log.ts';
 import { createBlock } from './raw-copier.ts';
-import { listSegments, removeSegment } from './segment-files.ts';
+import { firstLineMs, listSegments, removeSegment } from './segment-files.ts';
 
 const rewatchMs = 1_000;
 /** The shim closes its pipes within 2 s after the end of the container. */
@@ -107,6 +109,8 @@ export class LogCollector {
   readonly #logs = new Map<string, OpenLog>();
   /** Ids of the logs that may have new output, in the order of copying. */
   readonly #due = new Set<string>();
+  /** Whoever opens the files of a log for writing takes a turn. */
+  readonly #opening = new KeyedMutex();
   readonly #wakeup = new Wakeup();
   readonly #block: Buffer;
   readonly #pacer: Pacer;
@@ -157,16 +161,22 @@ export class LogCollector {
   }
 
   /** Creates the files again for another run of a container whose log is complete. */
-  async reopen(id: string): Promise<void> {
-    await this.compressor.stop(this.folder(id));
-    await continueRawFiles(this.folder(id), this.#options.limits);
+  reopen(id: string): Promise<void> {
+    return this.#opening.run(id, async () => {
+      await this.compressor.stop(this.folder(id));
+      await continueRawFiles(this.folder(id), this.#options.limits);
+    });
   }
 
   /**
    * Starts copying the container's output, including output from before this call. Does nothing if
    * that has begun. Files are not copied if the container's log driver is `none`.
    */
-  async follow(id: string, requested?: LogSettings, owner?: LogOwner): Promise<void> {
+  follow(id: string, requested?: LogSettings, owner?: LogOwner): Promise<void> {
+    return this.#opening.run(id, () => this.#follow(id, requested, owner));
+  }
+
+  async #follow(id: string, requested?: LogSettings, owner?: LogOwner): Promise<void> {
     if (this.#logs.has(id)) return;
     const folder = this.folder(id);
     const isKept = requested?.driver !== noLogDriver;
@@ -175,18 +185,15 @@ export class LogCollector {
     if (pipes === undefined && !existsSync(rawPaths(folder).stderr)) await createRawFiles(folder);
     const deps = {
       ...{ ...this.#deps, block: this.#block },
-      backlogRoom: () => this.#backlogRoom(),
+      ...(owner?.hasOwnSize === false && { backlogRoom: () => this.#backlogRoom() }),
       onSkipped: () => owner && this.onSkipped(owner),
     };
     const limits = (owner ? taskLimitsOf : limitsOf)(this.#options.limits, requested);
     // The last file of an earlier run must not be compressed while it gets new lines.
     await this.compressor.stop(folder);
     const log = await ContainerLog.open(folder, limits, deps, pipes !== undefined);
-    if (this.#logs.has(id)) {
-      pipes?.close();
-      await log.close();
-      return;
-    }
+    if (owner !== undefined)
+      await saveOwner(folder, owner, log.writer.number === 1 && log.writer.size === 0);
     const pump = pipes && this.#pump(id, pipes, isKept ? log : undefined);
     const copying = Promise.resolve(false);
     const state = { watcher: undefined, isEnding: false, onComplete: [], onCopied: [], copying };
@@ -262,15 +269,27 @@ export class LogCollector {
     await rm(this.folder(id), { recursive: true, force: true });
   }
 
-  /** Deletes the lines that the container has written so far. */
-  async erase(id: string): Promise<void> {
-    const folder = this.folder(id);
-    const stop = (): Promise<void> => this.compressor.stop(folder);
-    await this.#catchUp(id);
-    const log = this.#logs.get(id)?.log;
-    if (log?.isComplete === false) return log.erase(stop);
-    await stop();
-    for (const number of await listSegments(folder)) await removeSegment(folder, number);
+  /** Deletes the files with lines up to this time. Returns whether there were any. */
+  erase(id: string, untilMs: number): Promise<boolean> {
+    return this.#opening.run(id, async () => {
+      const folder = this.folder(id);
+      await this.compressor.stop(folder);
+      const numbers = await listSegments(folder);
+      const old: number[] = [];
+      for (const number of numbers) {
+        if ((await firstLineMs(folder, number)) > untilMs) break;
+        old.push(number);
+      }
+      if (old.length < numbers.length) {
+        for (const number of old) await removeSegment(folder, number);
+      } else if (old.length > 0) {
+        const running = this.#logs.get(id)?.log;
+        const deps = { ...this.#deps, block: this.#block };
+        const log = running ?? (await ContainerLog.open(folder, this.#options.limits, deps));
+        await log.erase(() => this.compressor.stop(folder)).finally(() => running ?? log.close());
+      }
+      return old.length > 0;
+    });
   }
 
   /** Returns the ids of all containers with a log, including deleted containers. */
@@ -292,17 +311,14 @@ export class LogCollector {
 
   /** Copies are paced, but a reader expects what the container wrote before the request. */
   async *#afterNextBatch<T>(id: string, lines: AsyncIterable<T>): AsyncGenerator<T> {
-    await this.#catchUp(id);
-    yield* lines;
-  }
-
-  async #catchUp(id: string): Promise<void> {
     const entry = this.#logs.get(id);
-    if (entry === undefined) return;
-    const copied = new Promise<void>((resolve) => entry.onCopied.push(resolve));
-    this.#pacer.hurry();
-    this.#schedule(id);
-    await within(this.#deps.clock, catchUpMsMax, copied);
+    if (entry !== undefined) {
+      const copied = new Promise<void>((resolve) => entry.onCopied.push(resolve));
+      this.#pacer.hurry();
+      this.#schedule(id);
+      await within(this.#deps.clock, catchUpMsMax, copied);
+    }
+    yield* lines;
   }
 
   /** Returns the directory of a container's log. */

@@ -6,7 +6,15 @@
 import { sumOf } from '#lib/collections';
 import type { LineSearch } from '#model/logging/line-search';
 import type { LogLine, LogQuery } from '../runtime/types.ts';
-import { cutterOf, linesOf, type Run, type StoredBlock, withoutFirst } from './block.ts';
+import {
+  cutterOf,
+  linesOf,
+  noticeBlock,
+  type Run,
+  removedNotice,
+  type StoredBlock,
+  withoutFirst,
+} from './block.ts';
 import { Cursor, segmentsSince } from './cursor.ts';
 import { renderFrameTime } from './frame.ts';
 import type { LogChanges } from './log-changes.ts';
@@ -118,7 +126,12 @@ export async function* readLog(
       for await (const block of cursor.readBlocks()) {
         if (signal.aborted) return;
         if (block.lastMs === 0) continue;
-        if (cursor.segment > segment + 1) onGap?.(timeOfEdge(block, 'first'));
+        if (cursor.segment > segment + 1) {
+          onGap?.(timeOfEdge(block, 'first'));
+          const notice = search && last && noticeBlock(removedNotice, block.firstMs);
+          const runs = notice ? await runsIn(notice, query, search) : [];
+          if (runs.length > 0) yield logLinesOf(runs);
+        }
         [last, segment] = [block, cursor.segment];
         const selected = await runsIn(block, query, search);
         const runs = tail?.take(selected) ?? selected;

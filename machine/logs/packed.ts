@@ -7,8 +7,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { countSpentBuffer } from '#lib/memory/collector';
 import { LogBlockHead } from '#proto/gen/shoal';
-import type { Block, StoredBlock } from './block.ts';
-import { frameHeadBytes, writeFrameHead } from './frame.ts';
+import { type Block, noticeBlock, type StoredBlock } from './block.ts';
 
 /** The frames of one block. It takes 1.5 ms to compress them, for which the daemon stands still. */
 export const packedFrameBytesMax = 256 * 1024;
@@ -31,12 +30,9 @@ export interface PackedBlock extends StoredBlock, Writer {
   readonly bytes: Buffer;
 }
 
-/** Takes the place of lines that cannot be read, so that the rest of the log stays readable. */
+/** The rest of the log stays readable. */
 function damagedBlock(timeMs: number): Block {
-  const text = Buffer.from('[a part of this log is damaged on the disk]\n');
-  const heads = Buffer.alloc(frameHeadBytes);
-  writeFrameHead(heads, 0, { kind: 'stderr', length: text.length, timeMs, timeNs: 0, rawEnd: 0 });
-  return { heads, text, isDamaged: true };
+  return noticeBlock('a part of this log is damaged on the disk', timeMs).load();
 }
 
 function unpack({ firstMs, headsBytes, textBytes }: LogBlockHead, packed: Buffer): Block {

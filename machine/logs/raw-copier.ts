@@ -4,7 +4,7 @@
  */
 
 import { fstatSync } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
+import { type FileHandle, open, stat } from 'node:fs/promises';
 import type { Clock } from '#lib/clock';
 import { explain, unlessMissing } from '#lib/errors';
 import type { Logger } from '#lib/log';
@@ -14,7 +14,7 @@ import { nsPerMs, usPerMs } from '#lib/time-units';
 import { type FrameStream, frameHeadBytes, writeFrameHead } from './frame.ts';
 import { backlogBytesMax, type LogLimits } from './limits.ts';
 import { lineBytesMax, lineFeed, pieceEnds } from './line-splitter.ts';
-import type { SegmentWriter } from './segments.ts';
+import type { RawPositions, SegmentWriter } from './segments.ts';
 
 /** File systems free only whole blocks. */
 const blockBytes = 4096;
@@ -145,10 +145,11 @@ export class RawCopier {
     return !reachesEnd;
   }
 
-  /** Removes all that has been copied from the raw file. */
-  async erase(): Promise<void> {
-    const end = this.#writer.positions[this.#stream];
-    if (end > this.#punchedTo && (await this.#open()) !== undefined) await this.#punch(end);
+  /** Empties the raw file. Returns the position from which to copy. */
+  async erase(): Promise<Partial<RawPositions>> {
+    const { size = 0 } = (await stat(this.#path, { throwIfNoEntry: false })) ?? {};
+    await this.#punch(size);
+    return { [this.#stream]: Math.max(size, this.#writer.positions[this.#stream]) };
   }
 
   async close(): Promise<void> {

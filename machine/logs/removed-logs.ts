@@ -1,7 +1,7 @@
 /**
  * The logs of removed containers, which stay in their place for a while, so that their readers can
  * finish. Then the history takes those of tasks. A file in the directory of the log says until when
- * it stays and, in a second line, whose it is.
+ * it stays, so that a restart does not change it.
  */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -10,9 +10,10 @@ import { diskProblemOf } from '#lib/disk/problem';
 import { systemDisk } from '#lib/disk/system-disk';
 import { explain, hasCode } from '#lib/errors';
 import type { Logger } from '#lib/log';
-import { type LogOwner, parseOwner } from '#model/logging/log-owner';
+import type { LogOwner } from '#model/logging/log-owner';
 import { removedLogMs } from '#model/logging/removed-log';
 import type { LogCollector } from './log-collector.ts';
+import { readOwner, saveOwner } from './owner-file.ts';
 
 const untilFile = 'kept-until';
 /** Older ones go first. */
@@ -54,14 +55,17 @@ export class RemovedLogs {
   }
 
   /** Keeps the log of the container in its place for `keptMs`. Does nothing if there is none. */
-  async keep(id: string, keptMs: number, owner?: LogOwner): Promise<void> {
+  async keep(id: string, keptMs: number, given?: LogOwner): Promise<void> {
     const { clock, logs } = this.#deps;
     await logs.retire(id);
+    if (given !== undefined) await saveOwner(logs.folder(id), given, false);
+    // A repeated removal no longer finds the container.
+    const owner = given ?? this.#owners.get(id) ?? (await readOwner(logs.folder(id)));
     try {
-      await writeFile(this.#fileOf(id), `${clock.now() + keptMs}\n${JSON.stringify(owner) ?? ''}`);
+      await writeFile(this.#fileOf(id), String(clock.now() + keptMs));
     } catch (error) {
       if (hasCode(error, 'ENOENT')) return;
-      // The removal of the container must work on a full disk. A restart then deletes the log early.
+      // The removal of the container must work on a full disk. A restart then ends the time early.
       if (diskProblemOf(error) === undefined) throw error;
     }
     this.#schedule(id, keptMs, owner);
@@ -70,9 +74,8 @@ export class RemovedLogs {
   /** For a log without a container, found after a start. Returns whether it is kept, or rejects. */
   async adopt(id: string): Promise<boolean> {
     if (this.has(id)) return true;
-    const text = (await systemDisk.read(this.#fileOf(id)))?.toString() ?? '';
-    const [until, ownerText = ''] = text.split('\n');
-    const owner = parseOwner(ownerText);
+    const until = (await systemDisk.read(this.#fileOf(id)))?.toString();
+    const owner = await readOwner(this.#deps.logs.folder(id));
     // The clock may have been ahead when the file was written.
     const leftMs = Math.min(removedLogMs, (Number(until) || 0) - this.#deps.clock.now());
     if (leftMs <= 0 && owner === undefined) return false;

@@ -39,7 +39,7 @@ async function scanSegment(folder: string, segment: number): Promise<Scan> {
   for await (const { frameBytes, load } of segmentBlocks(folder, segment)) {
     const block = load();
     end += frameBytes;
-    if (block.isDamaged) continue;
+    if (block.isNotice) continue;
     forEachRun(block, ({ kind, rawEnd }) => {
       positions[streamOf(kind)] = rawEnd;
     });
@@ -144,9 +144,10 @@ export class SegmentWriter {
     });
   }
 
-  /** Removes all lines. `beforeRemoval` must stop all other work on the files. */
-  erase(beforeRemoval: () => Promise<void>): Promise<void> {
+  /** Removes all lines, and goes on at these positions. `beforeRemoval` stops other work on the files. */
+  erase(positions: Partial<RawPositions>, beforeRemoval: () => Promise<void>): Promise<void> {
     return this.#turns.run(async () => {
+      this.#positions = { ...this.#positions, ...positions };
       await beforeRemoval();
       // This makes room on a full disk. The current file stays until a new one has the positions.
       await this.#keepOnly(1);

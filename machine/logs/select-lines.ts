@@ -40,7 +40,7 @@ export async function selectRuns(
   const [from, to] = spanOf(block, times, query);
   const cut = cutterOf(block);
   const found =
-    search === undefined || block.isDamaged
+    search === undefined || block.isNotice
       ? cut(from, to)
       : await search.select(block.text.subarray(from, to), (a, b) => cut(from + a, from + b));
   const runs = found.filter((run) => query[run.stream] && isInRange(run, query));

@@ -17,6 +17,8 @@ export interface LogHistory {
   setPolicy(policy: LogPolicy): void;
   /** Does nothing if it has been done before. */
   erase(erasure: LogErasure): Promise<void>;
+  /** Erases the logs of all services. Call it after their containers were removed. */
+  leave(): Promise<void>;
   list(request: ListKeptLogsRequest, signal: AbortSignal): Promise<ListKeptLogsResponse>;
   /** Yields the lines in the order of time. Errors: invalid_argument, resource_exhausted. */
   read(request: ReadKeptLogsRequest, signal: AbortSignal): AsyncIterable<readonly KeptLine[]>;

@@ -14,7 +14,13 @@ export function logErasureHandlers(deps: ControlDeps): Pick<ControlHandlers, 'ad
       store.update((tx) => {
         if (!servicePattern.test(service)) throw invalid('give the name or the ID of a service');
         const cluster = requireObject('cluster', 'default', tx.cluster.all()[0]);
-        const erasure = { id: newId(random), service, requestedAtMs: Math.floor(clock.now()) };
+        const serviceId = tx.service.where('name', service)[0]?.id ?? '';
+        const erasure = {
+          id: newId(random),
+          service,
+          serviceId,
+          requestedAtMs: Math.floor(clock.now()),
+        };
         const others = cluster.logErasures.filter((each) => each.service !== service);
         tx.update('cluster', {
           ...cluster,

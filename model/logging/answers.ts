@@ -3,5 +3,5 @@
 /** The detail that marks a line as a note of the manager. */
 export const noteDetail = 'com.docker.swarm.note';
 
-/** The header which confirms a search. An older manager ignores it, and sends all lines. */
+/** The header which confirms `grep` and `earlier`. An older manager ignores both. */
 export const searchedHeader = 'shoal-searched';

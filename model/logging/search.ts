@@ -24,11 +24,17 @@ export class Search {
   readonly #startMs: number;
   readonly #turns = new Limiter(1);
   #spentMs = 0;
+  /** It ends the steps of all other sources, too. */
+  #failure: unknown;
 
   /** Without a pattern, it selects all lines. Throws `invalid_argument`. */
   constructor(pattern: LogSearch | undefined, clock: Clock) {
     this.#clock = clock;
-    this.#find = pattern && lineFinder(pattern, clock);
+    this.#find =
+      pattern &&
+      lineFinder(pattern, clock, (ms) => {
+        this.#spentMs -= ms;
+      });
     this.#contextLines = pattern?.contextLines ?? 0;
     this.#startMs = clock.monotonic();
     if (this.#contextLines > contextLinesMax) {
@@ -55,6 +61,7 @@ export class Search {
   /** Runs one step at a time, between the daemon's other work. Errors: resource_exhausted. */
   step<T>(work: () => Promise<T>): Promise<T> {
     return this.#turns.run(async () => {
+      if (this.#failure !== undefined) throw this.#failure;
       await nextTurn();
       const beginMs = this.#clock.monotonic();
       if (this.#spentMs > searchMsMax + (beginMs - this.#startMs - this.#spentMs) * lastingShare) {
@@ -65,6 +72,9 @@ export class Search {
       }
       try {
         return await work();
+      } catch (error) {
+        this.#failure = error;
+        throw error;
       } finally {
         this.#spentMs += this.#clock.monotonic() - beginMs;
       }

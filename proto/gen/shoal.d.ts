@@ -273,6 +273,7 @@ export interface EraseLogsRequest {
   readonly id: string;
   readonly service: string;
   readonly requestedAtMs: number;
+  readonly serviceId: string;
 }
 export declare const EraseLogsRequest: MessageType<EraseLogsRequest>;
 export declare function createEraseLogsRequest(init?: Partial<EraseLogsRequest>): EraseLogsRequest;

@@ -687,12 +687,13 @@ export function readKeptTask(r, end) {
 export const KeptTask = /* @__PURE__ */ messageType('shoal.v1.KeptTask', createKeptTask, writeKeptTask, readKeptTask);
 
 export function createEraseLogsRequest(init) {
-  return { id: '', service: '', requestedAtMs: 0, ...init };
+  return { id: '', service: '', requestedAtMs: 0, serviceId: '', ...init };
 }
 export function writeEraseLogsRequest(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
   if (m.service !== '') w.uint32(18).string(m.service);
   if (m.requestedAtMs !== 0) writeUint64(w.uint32(24), m.requestedAtMs);
+  if (m.serviceId !== '') w.uint32(34).string(m.serviceId);
   return w;
 }
 export function readEraseLogsRequest(r, end) {
@@ -710,6 +711,10 @@ export function readEraseLogsRequest(r, end) {
       }
       case 3: {
         m.requestedAtMs = readUint64(r);
+        break;
+      }
+      case 4: {
+        m.serviceId = r.string();
         break;
       }
       default:

@@ -5212,6 +5212,8 @@ export interface LogErasure {
   readonly id: string;
   readonly service: string;
   readonly requestedAtMs: number;
+  /** The id of the service that had the name then, for a node that has lost that name. */
+  readonly serviceId: string;
 }
 export declare const LogErasure: MessageType<LogErasure>;
 export declare function createLogErasure(init?: Partial<LogErasure>): LogErasure;

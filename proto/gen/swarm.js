@@ -14430,12 +14430,13 @@ export function readCluster(r, end) {
 export const Cluster = /* @__PURE__ */ messageType('docker.swarmkit.v1.Cluster', createCluster, writeCluster, readCluster);
 
 export function createLogErasure(init) {
-  return { id: '', service: '', requestedAtMs: 0, ...init };
+  return { id: '', service: '', requestedAtMs: 0, serviceId: '', ...init };
 }
 export function writeLogErasure(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
   if (m.service !== '') w.uint32(18).string(m.service);
   if (m.requestedAtMs !== 0) writeUint64(w.uint32(24), m.requestedAtMs);
+  if (m.serviceId !== '') w.uint32(34).string(m.serviceId);
   return w;
 }
 export function readLogErasure(r, end) {
@@ -14453,6 +14454,10 @@ export function readLogErasure(r, end) {
       }
       case 3: {
         m.requestedAtMs = readUint64(r);
+        break;
+      }
+      case 4: {
+        m.serviceId = r.string();
         break;
       }
       default:

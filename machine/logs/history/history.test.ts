@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { cp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { appendFile, cp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
@@ -15,6 +15,8 @@ import {
   createReadKeptLogsRequest,
   LogGapReason,
 } from '#proto/gen/shoal';
+import type { KeptLine } from '../../runtime/log-history.ts';
+import { rawPaths } from '../container-log.ts';
 import { HistoryNode } from '../testing/history-node.ts';
 
 const random = seededRandom(114);
@@ -38,6 +40,12 @@ async function filesOf({ root }: HistoryNode): Promise<string[]> {
   return entries
     .filter((entry) => entry.isFile())
     .map(({ parentPath, name }) => join(parentPath, name));
+}
+
+function readAll({ history }: HistoryNode): AsyncGenerator<readonly KeptLine[]> {
+  const selection = createLogSelection({ stdout: true, stderr: true });
+  const request = createReadKeptLogsRequest({ selection, sinceMsByService: { web: 0 } });
+  return history.read(request, AbortSignal.any([]));
 }
 
 async function reasonsOf(node: HistoryNode, service: string): Promise<LogGapReason[]> {
@@ -144,16 +152,53 @@ test('a log is due to move during a read → the read gets all of it', async () 
   await node.start('a', 'web');
   await node.write('a', noise(400));
   await node.remove('a');
-  const selection = createLogSelection({ stdout: true });
-  const request = createReadKeptLogsRequest({ selection, sinceMsByService: { web: 0 } });
+  node.clock.advance(590_000);
   let bytes = 0;
-  for await (const lines of node.history.read(request, AbortSignal.any([]))) {
+  for await (const lines of readAll(node)) {
     bytes += sum(lines.map(({ data }) => data.length));
-    node.clock.advance(dayMs);
+    node.clock.advance(120_000);
     await sleep(systemClock, 20);
   }
   assert.equal(bytes, 400 * 1_001);
   await node.shelveAll();
+});
+
+test('a client stalls → the logs move, or are removed, and its read says so', async () => {
+  await using node = await open();
+  await node.start('a', 'web');
+  await node.write('a', noise(400));
+  await node.remove('a');
+  const moved = readAll(node);
+  await moved.next();
+  await node.shelveAll();
+  await assert.rejects(moved.next(), /logs have moved/);
+  const swept = readAll(node);
+  await swept.next();
+  node.space = { ...node.space, availableBytes: 0, freeBytes: 0 };
+  await node.until(async () => (await node.read(['web'])).length === 0);
+  const rest = (await Array.fromAsync(swept)).flat().map(({ data }) => data);
+  assert.match(Buffer.concat(rest).toString(), /lines were removed from the disk/);
+});
+
+test('a removal is repeated, or a power cut follows it → the log is kept all the same', async () => {
+  await using node = await open();
+  for (const id of ['again', 'cut']) {
+    await node.start(id, 'web');
+    await node.write(id, 'line\n');
+    await node.remove(id);
+  }
+  await node.restart(() => writeFile(join(node.root, 'cut', 'kept-until'), ''));
+  await node.remove('again');
+  await node.shelveAll();
+  assert.deepEqual(await node.read(['web']), ['again line', 'cut line']);
+});
+
+test('a tail that needs too much memory → all lines', async () => {
+  await using node = await open();
+  await node.start('a', 'web');
+  await node.write('a', `${'x'.repeat(9_999)}\n`.repeat(2_500).concat('end\n'));
+  const counts = [500, 2_000].map(async (tail) => (await node.read(['web'], {}, { tail })).length);
+  assert.deepEqual(await Promise.all(counts), [500, 2_501]);
 });
 
 test('a noisy service → stays within the share, and takes no line of a quiet one', async () => {
@@ -185,6 +230,8 @@ test('the disk fills → old logs go at the next look, and a running task keeps 
   }
   await node.remove('old');
   await node.shelveAll();
+  node.history.setPolicy({ retention: '100TB', erasures: [] });
+  await sleep(systemClock, 100);
   const startMs = node.clock.now();
   node.space = { ...node.space, availableBytes: 0, freeBytes: 0 };
   await node.until(async () => (await node.read(['web'])).length === 1, 1_000);
@@ -208,8 +255,10 @@ test('the retention → holds over a restart without a manager; a short jump of 
   assert.equal(await sweepAt(29, 7_200_000), 1);
   assert.equal(await sweepAt(4_000, 300_000), 1);
   await sweepAt(31, 0);
-  await node.until(async () => (await node.describe('web')) === undefined, 600_000);
-  assert.deepEqual(await readdir(join(node.root, 'history')), ['state.json']);
+  await node.until(
+    async () => (await readdir(join(node.root, 'history'))).join() === 'state.json',
+    600_000,
+  );
 });
 
 test('a service’s own max-size → limits each task, whose rest is kept; the gap is noted', async () => {
@@ -234,7 +283,8 @@ test('an erasure → empties running, removed and moved logs of that name, once,
   await node.remove('moved');
   await node.shelveAll();
   await node.remove('removed');
-  const erasure = { id: 'e1', service: 'web', requestedAtMs: node.clock.now() };
+  const erasure = { id: 'e1', service: 'web', serviceId: '', requestedAtMs: node.clock.now() };
+  await appendFile(rawPaths(node.logs.folder('runs')).stderr, `${noise(100)}hunter2\n`);
   await node.history.erase(erasure);
   for (const path of await filesOf(node))
     assert.ok(!(await readFile(path)).includes('hunter2'), path);
@@ -248,6 +298,38 @@ test('an erasure → empties running, removed and moved logs of that name, once,
     'runs last',
   ]);
   assert.deepEqual(await reasonsOf(node, 'first'), [LogGapReason.GAP_ERASED]);
+});
+
+test('the node leaves its swarm → no log stays', async () => {
+  await using node = await open();
+  for (const id of ['moved', 'removed']) {
+    await node.shelveAll();
+    await node.start(id, 'web');
+    await node.write(id, 'line\n');
+    await node.remove(id);
+  }
+  await node.history.leave();
+  await node.shelveAll();
+  assert.deepEqual(await filesOf(node), [join(node.root, 'history', 'state.json')]);
+});
+
+test('an erasure arrives late → it takes the old files, also of an ended task, and spares later ones', async () => {
+  await using node = await open();
+  const erasure = { id: 'e1', service: 'web', serviceId: '', requestedAtMs: node.clock.now() };
+  await node.start('ended', 'web');
+  await node.write('ended', 'hunter2\n');
+  await node.logs.finish('ended');
+  node.clock.advance(20 * dayMs);
+  for (const id of ['moved', 'runs']) {
+    await node.start(id, 'web');
+    await node.write(id, 'later\n');
+  }
+  await node.remove('moved');
+  await node.shelveAll();
+  await node.logs.reopen('ended');
+  await node.history.erase(erasure);
+  await node.write('ended', 'second run\n');
+  assert.deepEqual(await node.read(['web']), ['moved later', 'runs later', 'ended second run']);
 });
 
 test('the files of version 0.6.0 → are searched, also after they have moved; the upgrade is noted', async () => {

@@ -7,11 +7,10 @@
  */
 import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
-import { addCount } from '#lib/collections';
 import { writeDurable } from '#lib/disk/durable';
 import type { DiskSpace, Disks } from '#lib/disk/space';
 import { systemDisk } from '#lib/disk/system-disk';
-import { explain, isShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
@@ -34,18 +33,21 @@ import { historyName, type LogCollector } from '../log-collector.ts';
 import { describeSegment, listSegments } from '../segment-files.ts';
 import { type KeptSource, readKeptLines } from './kept-lines.ts';
 import { readJson } from './read-json.ts';
-import { roomFor, shareBytesOf } from './room.ts';
+import { roomFor, shareBytesOf, sweepStepBytes } from './room.ts';
 import { ServiceLogs, type ServiceLogsDeps } from './services.ts';
 import { describeService, hasBlock, sourcesOf } from './sources.ts';
 import { sweep } from './sweep.ts';
 
 /** A look at the disk is one system call. */
 const lookPeriodMs = 10_000;
-/** The files are measured when the disk has taken this part of their share, and otherwise hourly. */
-const sweepShare = 1 / 16;
+/** The files are measured when the disk has taken `sweepStepBytes`, and otherwise this often. */
 const sweepPeriodMs = 3_600_000;
 /** Lines expire only by a time that the clock has shown for this long, in case it is wrong. */
 const trustedAfterMs = 10 * 60_000;
+/** A node that erases logs late spares the files that begin later than this after the request. */
+const clockSlackMs = 10 * 60_000;
+/** A read whose client takes no lines for this long no longer keeps logs from moving. */
+const idleReadMsMax = 5 * 60_000;
 /** While the stored retention is damaged, logs go only to keep the disk from filling. */
 const unknownRetention: LogRetention = { keepMs: Number.POSITIVE_INFINITY, size: { percent: 100 } };
 
@@ -56,6 +58,12 @@ interface State {
   /** The ids of the last erasures that are done. */
   readonly erased: readonly string[];
   readonly upgradedAtMs: number;
+}
+
+interface Read {
+  readonly serviceIds: readonly string[];
+  /** Set while it waits for its client. */
+  idleSinceMs?: number | undefined;
 }
 
 export interface HistoryDeps extends ServiceLogsDeps {
@@ -71,8 +79,8 @@ export class NodeLogHistory implements LogHistory {
   readonly #services: ServiceLogs;
   readonly #loop: ReconcileLoop;
   readonly #erasing = new Limiter(1);
-  /** The number of reads of each service. No log moves during one. */
-  readonly #readers = new Map<string, number>();
+  /** No log moves during a read of its service. */
+  readonly #reads = new Set<Read>();
   #state: State = { version: 1, erased: [], upgradedAtMs: 0 };
   #saved: State | undefined;
   #erasures: readonly LogErasure[] = [];
@@ -126,25 +134,40 @@ export class NodeLogHistory implements LogHistory {
     this.#loop.wake();
   }
 
-  erase({ id, service, requestedAtMs }: LogErasure): Promise<void> {
+  erase({ id, service, serviceId, requestedAtMs }: LogErasure): Promise<void> {
     const { clock, logs } = this.#deps;
+    const untilMs = requestedAtMs + clockSlackMs;
     return this.#erasing.run(async () => {
-      // After that time, it would hit only later lines.
-      const hasExpired = requestedAtMs < clock.now() - this.#retention.keepMs;
-      if (hasExpired || this.#state.erased.includes(id)) return;
+      if (this.#state.erased.includes(id)) return;
       for (const found of await this.#services.all()) {
-        if (found.id !== service && found.name !== service) continue;
+        if (![service, serviceId].includes(found.id) && found.name !== service) continue;
         await this.#services.turns.run(found.id, async () => {
           const shelf = this.#services.shelfOf(found.id, found.tasks[0]?.owner);
-          await shelf.clear();
-          for (const { containerId } of found.tasks) await logs.erase(containerId);
-          shelf.noteGap(LogGapReason.GAP_ERASED, clock.now());
+          const results = [await shelf.erase(untilMs)];
+          for (const { containerId } of found.tasks)
+            results.push(await logs.erase(containerId, untilMs));
+          if (results.includes(true)) shelf.noteGap(LogGapReason.GAP_ERASED, clock.now());
         });
       }
-      const erased = [...this.#state.erased, id].slice(-2 * logErasuresMax);
+      // A manager's call may come before the policy that lists its erasure.
+      const erased = [...this.#state.erased, id].filter((each, index, all) => {
+        return (
+          index >= all.length - logErasuresMax || this.#erasures.some((one) => one.id === each)
+        );
+      });
       this.#state = { ...this.#state, erased };
       await this.#attempt(() => this.#save());
     });
+  }
+
+  async leave(): Promise<void> {
+    for (const { id, tasks, shelf } of await this.#services.all()) {
+      await this.#services.turns.run(id, async () => {
+        for (const { containerId } of tasks) await this.#deps.logs.remove(containerId);
+        await shelf?.erase(Number.POSITIVE_INFINITY);
+      });
+      await this.#services.forget(id);
+    }
   }
 
   /** Moves the log of a removed container to its shelf. Returns false if that has to wait. */
@@ -152,14 +175,14 @@ export class NodeLogHistory implements LogHistory {
     const { logs } = this.#deps;
     const { serviceId } = owner;
     const folder = logs.folder(containerId);
-    if (this.#readers.get(serviceId)) return false;
+    if (this.#isRead(serviceId)) return false;
     const last = (await listSegments(folder)).at(-1);
     if (last === undefined) return true;
     const { form, bytes = 0 } = (await describeSegment(folder, last)) ?? {};
     const isShort = form === 'plain' && bytes < compressedBytesMin;
     await logs.compressor.add(folder, isShort ? last - 1 : last, owner);
     const isDone = await this.#services.turns.run(serviceId, async () => {
-      if (this.#readers.get(serviceId)) return false;
+      if (this.#isRead(serviceId)) return false;
       if (!(await this.#services.shelfOf(serviceId, owner).take(folder, owner))) return false;
       // A read that follows must not find the lines in both places.
       await logs.remove(containerId);
@@ -195,7 +218,8 @@ export class NodeLogHistory implements LogHistory {
     const { sinceMsByService, tail, selection = createLogSelection({}) } = request;
     const search = new Search(selection.search, this.#deps.clock);
     const ids = Object.keys(sinceMsByService);
-    for (const id of ids) addCount(this.#readers, id, 1);
+    const read: Read = { serviceIds: ids };
+    this.#reads.add(read);
     try {
       for (const id of ids) await this.#services.turns.run(id, async () => undefined);
       const sources: (readonly KeptSource[])[] = [];
@@ -206,10 +230,28 @@ export class NodeLogHistory implements LogHistory {
         const query = { stdout, stderr, sinceMs, untilMs: untilMs || undefined };
         sources.push(await sourcesOf(service, query, request));
       }
-      yield* readKeptLines(sources.flat(), search, tail, signal);
+      for await (const lines of readKeptLines(sources.flat(), search, tail, signal)) {
+        read.idleSinceMs = this.#deps.clock.monotonic();
+        yield lines;
+        read.idleSinceMs = undefined;
+        if (this.#reads.has(read)) continue;
+        throw new ShoalError(
+          'aborted',
+          'logs have moved while the client took no lines: read again',
+        );
+      }
     } finally {
-      for (const id of ids) addCount(this.#readers, id, -1);
+      this.#reads.delete(read);
     }
+  }
+
+  /** Gives up the reads of the service that have been idle for too long. */
+  #isRead(serviceId: string): boolean {
+    const nowMs = this.#deps.clock.monotonic();
+    const reads = [...this.#reads].filter(({ serviceIds }) => serviceIds.includes(serviceId));
+    if (reads.some(({ idleSinceMs = nowMs }) => nowMs - idleSinceMs < idleReadMsMax)) return true;
+    for (const read of reads) this.#reads.delete(read);
+    return false;
   }
 
   get #retention(): LogRetention {
@@ -232,7 +274,8 @@ export class NodeLogHistory implements LogHistory {
       this.#grownBytes += Math.max(0, this.#availableBytes - space.availableBytes) || 0;
       this.#availableBytes = space.availableBytes;
       const isDue = this.#readClock() || clock.monotonic() >= this.#sweepDueMs;
-      if (isDue || this.#grownBytes > shareBytes * sweepShare) await this.#sweep(space);
+      if (isDue || this.#grownBytes > sweepStepBytes(this.#retention, space))
+        await this.#sweep(space);
     });
     await this.#attempt(() => this.#save());
     return clock.now() + lookPeriodMs;

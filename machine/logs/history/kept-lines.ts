@@ -12,6 +12,9 @@ import { type LineQuery, logLinesOf, overlaps, progressAt, selectRuns } from '..
 
 /** Only the tasks that were read last keep the context of their matches. */
 const searchedTasksMax = 200;
+/** The memory for the lines of a tail, with what the objects of each run take. */
+const tailBytesMax = 8 * 1024 * 1024;
+const runHeadBytes = 200;
 const noTask: KeptTask = { id: '', slot: 0, serviceId: '' };
 
 export interface KeptBlock extends StoredBlock {
@@ -90,6 +93,48 @@ function lastOf(runs: readonly TaskRun[], tail: number): TaskRun[] {
   });
 }
 
+/** Holds the last lines back. If they need too much memory, it lets all lines pass. */
+class LastLines {
+  #tail: number | undefined;
+  #runs: TaskRun[] = [];
+  #count = 0;
+  #bytes = 0;
+
+  constructor(tail: number | undefined) {
+    this.#tail = tail;
+  }
+
+  get first(): TaskRun | undefined {
+    return this.#runs[0];
+  }
+
+  /** Returns the runs to pass on now. */
+  add(runs: readonly TaskRun[]): readonly TaskRun[] {
+    const tail = this.#tail;
+    if (tail === undefined) return runs;
+    this.#hold(lastOf(runs, tail));
+    if (this.#count <= 2 * tail && this.#bytes <= 2 * tailBytesMax) return [];
+    this.#hold(this.end());
+    if (this.#bytes <= tailBytesMax) return [];
+    this.#tail = undefined;
+    return this.end();
+  }
+
+  end(): readonly TaskRun[] {
+    const runs = lastOf(this.#runs, this.#tail ?? this.#count);
+    [this.#runs, this.#count, this.#bytes] = [[], 0, 0];
+    return runs;
+  }
+
+  #hold(runs: readonly TaskRun[]): void {
+    for (const run of runs) {
+      this.#runs.push(detached(run));
+      this.#count += run.count;
+      this.#bytes += runHeadBytes + run.end - run.start;
+    }
+  }
+}
+
 /** With `tail`, it yields only progress until it has read everything. */
 export async function* readKeptLines(
   sources: readonly KeptSource[],
@@ -99,23 +144,26 @@ export async function* readKeptLines(
 ): AsyncGenerator<readonly KeptLine[]> {
   const searches = new RecentMap<string, LineSearch<Run> | undefined>(searchedTasksMax);
   const isProgressDue = search.progress();
+  const last = new LastLines(tail);
   let waiting: TaskRun[] = [];
-  let last: TaskRun[] = [];
   for await (const { next: block, query, restMs } of inOrder(sources)) {
     if (signal.aborted) return;
     const { task } = block;
     const ofTask = searches.get(task.id) ?? search.inLog<Run>();
     searches.set(task.id, ofTask);
-    const runs = await search.step(() => selectRuns(block.load(), block, query, ofTask));
-    waiting = waiting.concat(runs.map((run) => ({ ...run, task })));
-    waiting.sort((a, b) => a.timeMs - b.timeMs || a.timeNs - b.timeNs);
-    const ready = waiting.splice(0, waiting.findLastIndex(({ timeMs }) => timeMs < restMs) + 1);
-    if (tail !== undefined) last = lastOf([...last, ...ready], tail).map(detached);
-    if (tail === undefined && ready.length > 0) yield keptLinesOf(ready);
+    const ready = await search.step(async () => {
+      const runs = await selectRuns(block.load(), block, query, ofTask);
+      waiting = waiting.concat(runs.map((run) => ({ ...run, task })));
+      waiting.sort((a, b) => a.timeMs - b.timeMs || a.timeNs - b.timeNs);
+      return last.add(
+        waiting.splice(0, waiting.findLastIndex(({ timeMs }) => timeMs <= restMs) + 1),
+      );
+    });
+    if (ready.length > 0) yield keptLinesOf(ready);
     else if (isProgressDue()) {
-      yield [{ ...progressAt(last[0]?.timeMs ?? block.firstMs), task: noTask }];
+      yield [{ ...progressAt(last.first?.timeMs ?? block.firstMs), task: noTask }];
     }
   }
-  const rest = tail === undefined ? waiting : lastOf([...last, ...waiting], tail);
+  const rest = [...last.add(waiting), ...last.end()];
   if (rest.length > 0) yield keptLinesOf(rest);
 }

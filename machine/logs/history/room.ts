@@ -17,6 +17,11 @@ export function shareBytesOf({ size }: LogRetention, { sizeBytes }: DiskSpace): 
   return 'bytes' in size ? size.bytes : ((sizeBytes || unknownDiskBytes) * size.percent) / 100;
 }
 
+/** By this much the use of the disk may grow before the logs are measured again. */
+export function sweepStepBytes(retention: LogRetention, space: DiskSpace): number {
+  return Math.min(shareBytesOf(retention, space) / 16, fillingBelowBytes(space) / 8);
+}
+
 /** Returns how much the logs may take, which take `usedBytes` now. */
 export function roomFor(retention: LogRetention, space: DiskSpace, usedBytes: number): number {
   const share = shareBytesOf(retention, space);

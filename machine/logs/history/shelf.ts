@@ -69,8 +69,9 @@ async function rangeOf(
 
 /** Returns the time of the first line if the rotation has removed earlier ones; otherwise 0. */
 export async function rotatedUntilMs(folder: string): Promise<number> {
-  const [first = 1] = await listSegments(folder);
-  return first === 1 ? 0 : firstLineMs(folder, first);
+  // The rotation leaves at least two files, and an erasure one.
+  const [first = 1, second] = await listSegments(folder);
+  return first === 1 || second === undefined ? 0 : firstLineMs(folder, first);
 }
 
 export class Shelf {
@@ -179,6 +180,18 @@ export class Shelf {
       path,
       [...blocks, ...added].sort((a, b) => a.firstMs - b.firstMs),
     );
+  }
+
+  /** Deletes the files with lines up to this time. Returns whether there were any. */
+  async erase(untilMs: number): Promise<boolean> {
+    let count = 0;
+    for (const { path, firstMs } of await this.files()) {
+      const [first] = firstMs === 0 ? await Array.fromAsync(blocksIn(path)) : [];
+      if ((first?.firstMs ?? firstMs) > untilMs) continue;
+      for (const each of [path, `${path}.tmp`]) await rm(each, { force: true });
+      count++;
+    }
+    return count > 0;
   }
 
   /** Removes the directory. `save` creates it again. */

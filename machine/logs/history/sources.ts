@@ -1,5 +1,6 @@
 /** Turns the logs of a service into the sources of a read, and describes them for a manager. */
 import { type KeptService, type LogGap, LogGapReason } from '#proto/gen/shoal';
+import { noticeBlock, removedNotice } from '../block.ts';
 import { Cursor, segmentsSince } from '../cursor.ts';
 import { type LineQuery, overlaps } from '../select-lines.ts';
 import type { KeptBlock, KeptSource } from './kept-lines.ts';
@@ -20,7 +21,12 @@ async function* blocksOfTask(
   const [segment = 0] = await segmentsSince(folder, sinceMs);
   const cursor = new Cursor(folder, { segment, offset: 0 });
   try {
-    for await (const block of cursor.readBlocks()) yield { ...block, task };
+    let last = segment;
+    for await (const block of cursor.readBlocks()) {
+      if (cursor.segment > last + 1) yield { ...noticeBlock(removedNotice, block.firstMs), task };
+      last = cursor.segment;
+      yield { ...block, task };
+    }
   } finally {
     await cursor.close();
   }
@@ -38,13 +44,18 @@ export async function sourcesOf(
     .map((task) => ({ firstMs: 0, query, open: () => blocksOfTask(task, query.sinceMs) }));
   const ofShelf = ((await shelf?.files()) ?? [])
     .filter((file) => overlaps(file, query) && (file.taskId === undefined || wants(file.taskId)))
-    .map(({ path, firstMs, taskId }) => ({
+    .map(({ path, firstMs, lastMs, taskId }) => ({
       ...{ firstMs, query },
       async *open(): AsyncGenerator<KeptBlock> {
+        let isThere = false;
         for await (const block of blocksIn(path)) {
+          isThere = true;
           const task = { id: taskId ?? block.taskId, slot: block.slot, serviceId };
           if (wants(task.id)) yield { ...block, task };
         }
+        if (isThere || !Number.isFinite(lastMs)) return;
+        const notice = noticeBlock(removedNotice, Math.max(firstMs, query.sinceMs ?? 0));
+        yield { ...notice, task: { id: taskId ?? '', slot: 0, serviceId } };
       },
     }));
   return [...ofTasks, ...ofShelf];

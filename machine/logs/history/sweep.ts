@@ -49,12 +49,11 @@ export interface SweepLimits {
   roomFor(usedBytes: number): number;
 }
 
-/** Returns the size of the files that stay. */
 export async function sweep(
   all: readonly ServiceLog[],
-  services: Pick<ServiceLogs, 'shelfOf' | 'forget' | 'turns'>,
+  services: Pick<ServiceLogs, 'shelfOf' | 'forget'>,
   { expiredBeforeMs, roomFor }: SweepLimits,
-): Promise<number> {
+): Promise<void> {
   const files = new Map<string, readonly File[]>();
   for (const service of all) files.set(service.id, await filesOf(service));
   const usedBytes = sumOf([...files.values()].flat(), 'bytes');
@@ -70,5 +69,4 @@ export async function sweep(
     const hasNews = shelf?.about.gaps.some(({ untilMs }) => untilMs >= expiredBeforeMs);
     if (tasks.length === 0 && !hasNews && files.get(id)?.length === 0) await services.forget(id);
   }
-  return usedBytes - sumOf([...expired, ...crowdedOut], 'bytes');
 }

@@ -113,14 +113,16 @@ export async function printTaskLogs(
   const query = queryOf(flags, context.nowMs());
   if (flags.raw === true && !isMerged) return printLogs(context, url, query);
   const answer = await client.open('GET', url, { query: { ...query, details: '1', frames: '1' } });
-  if (flags.grep !== undefined && answer.headers[searchedHeader] === undefined) {
+  const isOlder = query.earlier === true && answer.headers[searchedHeader] === undefined;
+  const older = `this manager runs ${versionBefore('logHistory')}`;
+  if (isOlder && flags.grep !== undefined) {
     answer.destroy();
-    throw new Error(`this manager runs ${versionBefore('logHistory')}, which cannot search logs`);
+    throw new Error(`${older}, which cannot search logs`);
   }
   const prefixes = new Map<string, Buffer>();
   const output = new LinePrinter((bytes) => context.print(bytes));
   const errors = isMerged ? output : new LinePrinter((bytes) => context.note(bytes));
-  const notes: string[] = [];
+  const notes = isOlder ? [`warning: not covered: earlier tasks, because ${older}\n`] : [];
   let hasLines = false;
   for await (const { isError, bytes } of readFrames(chunksOf(answer))) {
     // A line is `[TIME ]DETAILS TEXT`.

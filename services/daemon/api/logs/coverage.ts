@@ -78,7 +78,9 @@ export function uncovered({ cluster, surveys, sinceMs, nowMs }: CoverageFacts): 
   }
   const upgradedMs = Math.max(0, ...surveys.map(({ upgradedAtMs }) => upgradedAtMs));
   if (upgradedMs >= fromMs) {
-    texts.push(`tasks that were removed before the upgrade of ${timeText(upgradedMs)}`);
+    texts.push(
+      `the time before the upgrade of ${timeText(upgradedMs)}, except for the last lines of the last tasks`,
+    );
   }
   const grants = surveys.flatMap(({ services }) => services.map((one) => one.visibleSinceMs));
   const grantedMs = grants.reduce((latest, timeMs) => Math.max(latest, timeMs), 0);

@@ -25,8 +25,8 @@ function unfinishedLeave(what: string, error: unknown): ShoalError {
 }
 
 /**
- * Removes the swarm's containers, their anonymous volumes, and the files in /etc that a task may have
- * without a container. After a failure it tries the others, and then rejects with `unavailable`.
+ * Removes the swarm's containers, their logs and anonymous volumes, and the files in /etc that a task may
+ * have without a container. After a failure it tries the others, and then rejects with `unavailable`.
  */
 async function removeTaskContainers(machine: RemoveSwarmDeps['machine']): Promise<void> {
   const { runtime, taskFiles, standalone } = machine;
@@ -42,6 +42,7 @@ async function removeTaskContainers(machine: RemoveSwarmDeps['machine']): Promis
     await runtime.containers.remove(id).then(removeFiles).catch(failed);
   }
   await taskFiles.removeStrays((id) => standalone.has(id)).catch(failed);
+  await runtime.logHistory?.leave().catch(failed);
   if (failures.length === 0) return;
   throw unfinishedLeave('containers of the swarm may still run', failures[0]);
 }

@@ -67,7 +67,9 @@ async function eraseLogs(deps: RouteDeps, request: ApiRequest): Promise<ErasedLo
   const { backend } = deps;
   const control = backend.swarm.control();
   const wanted = request.param('id');
-  const existing = await unlessMissing(resolveService(control, request, wanted));
+  const found = await unlessMissing(resolveService(control, request, wanted));
+  // The name of a removed service may be the beginning of another one's id.
+  const existing = [found?.id, found?.spec?.annotations?.name].includes(wanted) ? found : undefined;
   const nodes = (await listNodes(control, request)).filter(({ description }) => description);
   if (existing === undefined) await requireLogs(deps, request, nodes, wanted);
   const service = existing?.spec?.annotations?.name ?? wanted;

@@ -76,7 +76,7 @@ function openLogs(
   const lines = linesOf(deps, request);
   const pattern = searchOf(request);
   const search = pattern && new Search(pattern, clock);
-  if (search !== undefined) request.answerHeaders.set(searchedHeader, 'true');
+  if (search !== undefined || wantsEarlier) request.answerHeaders.set(searchedHeader, 'true');
   const skipsEnded = request.flag('running');
   const query: ClusterLogQuery = {
     selection: { ...selectionOf(lines), search: pattern },

@@ -1,0 +1,22 @@
+/** The file in a log's directory that says whose log it is, once its container is gone. */
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { systemDisk } from '#lib/disk/system-disk';
+import { type LogOwner, parseOwner } from '#model/logging/log-owner';
+
+export async function readOwner(folder: string): Promise<LogOwner | undefined> {
+  return parseOwner((await systemDisk.read(join(folder, 'owner')))?.toString() ?? '');
+}
+
+/**
+ * It is written when the log begins, so it needs no sync, and again if it is missing at the removal.
+ * Never rejects: a container must start and go on a full disk, too.
+ */
+export async function saveOwner(folder: string, owner: LogOwner, isNew: boolean): Promise<void> {
+  try {
+    if (!isNew && (await readOwner(folder)) !== undefined) return;
+    await writeFile(join(folder, 'owner'), JSON.stringify(owner), { mode: 0o600 });
+  } catch {
+    // Only a restart within the ten minutes after the removal needs the file.
+  }
+}
