@@ -4,12 +4,14 @@
  * head is that of the run's first frame, with the length and the raw position of the whole run.
  */
 import { must } from '#lib/assert';
+import { countSpentBuffer } from '#lib/memory/collector';
 import { countLines, endOfLine } from '#model/logging/line-run';
 import type { Cut } from '#model/logging/line-search';
 import {
   type FrameHead,
   type FrameStream,
   frameHeadBytes,
+  measureFrames,
   readFrameHead,
   writeFrameHead,
 } from './frame.ts';
@@ -47,9 +49,11 @@ export interface Run {
 }
 
 /** Makes a block of complete frames, and overwrites them. */
-export function blockOf(frames: Buffer): StoredBlock {
+function blockOf(frames: Buffer): Block {
   const runs: { -readonly [Key in keyof FrameHead]: FrameHead[Key] }[] = [];
-  let [at, end, count, firstMs, lastMs] = [0, 0, 0, 0, 0];
+  let at = 0;
+  let end = 0;
+  let count = 0;
   for (let head = readFrameHead(frames, at); head !== undefined; head = readFrameHead(frames, at)) {
     const { kind, length, timeMs, timeNs } = head;
     const run = runs.at(-1);
@@ -61,8 +65,6 @@ export function blockOf(frames: Buffer): StoredBlock {
     } else {
       runs.push(head);
       count = 1;
-      if (length > 0 && (firstMs === 0 || timeMs < firstMs)) firstMs = timeMs;
-      lastMs = Math.max(lastMs, timeMs);
     }
     at += frameHeadBytes + length;
     frames.copyWithin(end, at - length, at);
@@ -70,8 +72,21 @@ export function blockOf(frames: Buffer): StoredBlock {
   }
   const heads = Buffer.allocUnsafe(runs.length * frameHeadBytes);
   for (const [index, run] of runs.entries()) writeFrameHead(heads, index * frameHeadBytes, run);
-  const block = { heads, text: Buffer.from(frames.subarray(0, end)) };
-  return { firstMs, lastMs, frameBytes: at, load: () => block };
+  return { heads, text: frames.subarray(0, end) };
+}
+
+/** Copies the complete frames with which `bytes` begin. Undefined if there is none. */
+export function storedFrames(bytes: Buffer): StoredBlock | undefined {
+  const { end, firstMs, lastMs } = measureFrames(bytes);
+  if (end === 0) return undefined;
+  const frames = Buffer.from(bytes.subarray(0, end));
+  countSpentBuffer(frames);
+  let block: Block | undefined;
+  const load = (): Block => {
+    block ??= blockOf(frames);
+    return block;
+  };
+  return { firstMs, lastMs, frameBytes: end, load };
 }
 
 export const removedNotice = 'lines were removed from the disk while this log was read';

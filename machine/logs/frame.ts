@@ -25,38 +25,74 @@ export interface FrameHead {
   readonly rawEnd: number;
 }
 
+// These functions run for each line, and the checks in Buffer's own methods would double their cost.
+
+function write24(target: Buffer, at: number, value: number): void {
+  target[at] = value >>> 16;
+  target[at + 1] = value >>> 8;
+  target[at + 2] = value;
+}
+
+function read24(source: Buffer, at: number): number {
+  return ((source[at] ?? 0) << 16) | ((source[at + 1] ?? 0) << 8) | (source[at + 2] ?? 0);
+}
+
+const past24 = 2 ** 24;
+
+function read32(source: Buffer, at: number): number {
+  return (source[at] ?? 0) * past24 + read24(source, at + 1);
+}
+
+function read48(source: Buffer, at: number): number {
+  return read24(source, at) * past24 + read24(source, at + 3);
+}
+
 /** Writes the head at `offset`. The line must follow it. */
 export function writeFrameHead(target: Buffer, offset: number, head: FrameHead): void {
-  target.writeUInt8(kinds.indexOf(head.kind) + 1, offset);
-  target.writeUInt32BE(head.length, offset + 1);
-  target.writeUIntBE(head.timeMs, offset + 5, 6);
-  target.writeUInt32BE(head.timeNs, offset + 11);
-  target.writeUIntBE(head.rawEnd, offset + 15, 6);
+  const { kind, length, timeMs, timeNs, rawEnd } = head;
+  target[offset] = kinds.indexOf(kind) + 1;
+  target[offset + 1] = length >>> 24;
+  write24(target, offset + 2, length);
+  write24(target, offset + 5, timeMs / past24);
+  write24(target, offset + 8, timeMs);
+  target[offset + 11] = timeNs >>> 24;
+  write24(target, offset + 12, timeNs);
+  write24(target, offset + 15, rawEnd / past24);
+  write24(target, offset + 18, rawEnd);
+}
+
+function kindAt(source: Buffer, offset: number): FrameKind | undefined {
+  return source.length - offset < frameHeadBytes ? undefined : kinds[(source[offset] ?? 0) - 1];
 }
 
 /** Returns undefined if the head is incomplete or invalid, as after a torn write. */
 export function readFrameHead(source: Buffer, offset: number): FrameHead | undefined {
-  if (source.length - offset < frameHeadBytes) return undefined;
-  const kind = kinds[source.readUInt8(offset) - 1];
+  const kind = kindAt(source, offset);
   if (kind === undefined) return undefined;
   return {
     kind,
-    length: source.readUInt32BE(offset + 1),
-    timeMs: source.readUIntBE(offset + 5, 6),
-    timeNs: source.readUInt32BE(offset + 11),
-    rawEnd: source.readUIntBE(offset + 15, 6),
+    length: read32(source, offset + 1),
+    timeMs: read48(source, offset + 5),
+    timeNs: read32(source, offset + 11),
+    rawEnd: read48(source, offset + 15),
   };
 }
 
-/** Returns the offset after the last of the complete frames with which `source` begins. */
-export function framesEnd(source: Buffer): number {
-  let end = 0;
-  while (end + frameHeadBytes <= source.length && kinds[source.readUInt8(end) - 1] !== undefined) {
-    const next = end + frameHeadBytes + source.readUInt32BE(end + 1);
-    if (next > source.length) break;
-    end = next;
+/**
+ * Returns the offset after the last of the complete frames with which `source` begins, and the times
+ * of their earliest and latest line, which are 0 without lines.
+ */
+export function measureFrames(source: Buffer): { end: number; firstMs: number; lastMs: number } {
+  const found = { end: 0, firstMs: 0, lastMs: 0 };
+  while (kindAt(source, found.end) !== undefined) {
+    const length = read32(source, found.end + 1);
+    if (found.end + frameHeadBytes + length > source.length) break;
+    const timeMs = read48(source, found.end + 5);
+    if (length > 0 && (found.firstMs === 0 || timeMs < found.firstMs)) found.firstMs = timeMs;
+    if (timeMs > found.lastMs) found.lastMs = timeMs;
+    found.end += frameHeadBytes + length;
   }
-  return end;
+  return found;
 }
 
 /** The last rendered time. Lines that were copied together share their millisecond. */

@@ -286,7 +286,11 @@ export class LogCollector {
         const running = this.#logs.get(id)?.log;
         const deps = { ...this.#deps, block: this.#block };
         const log = running ?? (await ContainerLog.open(folder, this.#options.limits, deps));
-        await log.erase(() => this.compressor.stop(folder)).finally(() => running ?? log.close());
+        try {
+          await log.erase(() => this.compressor.stop(folder));
+        } finally {
+          if (running === undefined) await log.close();
+        }
       }
       return old.length > 0;
     });

@@ -35,13 +35,24 @@ function damagedBlock(timeMs: number): Block {
   return noticeBlock('a part of this log is damaged on the disk', timeMs).load();
 }
 
+/**
+ * zlib's native object holds its result until the next full collection, so a search would cause one
+ * for each few megabytes. Memory that is moved to a new buffer is freed with the young generation.
+ */
+function young(result: Buffer<ArrayBuffer>): Buffer {
+  // Smaller buffers are parts of a pool.
+  if (result.length < Buffer.poolSize) return result;
+  const { byteOffset, length } = result;
+  countSpentBuffer(result);
+  return Buffer.from(result.buffer.transfer(), byteOffset, length);
+}
+
 function unpack({ firstMs, headsBytes, textBytes }: LogBlockHead, packed: Buffer): Block {
   const size = headsBytes + textBytes;
   try {
     // With a chunk that holds everything, the result is not copied again.
     const chunkSize = Math.min(size, packedFrameBytesMax) + constants.Z_MIN_CHUNK;
-    const content = zstdDecompressSync(packed, { chunkSize, maxOutputLength: windowBytes });
-    countSpentBuffer(content);
+    const content = young(zstdDecompressSync(packed, { chunkSize, maxOutputLength: windowBytes }));
     if (content.length !== size) return damagedBlock(firstMs);
     return { heads: content.subarray(0, headsBytes), text: content.subarray(headsBytes) };
   } catch {

@@ -9,8 +9,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { unlessMissing } from '#lib/errors';
-import { blockOf, type StoredBlock } from './block.ts';
-import { framesEnd } from './frame.ts';
+import { type StoredBlock, storedFrames } from './block.ts';
 import {
   type PackedBlock,
   pack,
@@ -112,10 +111,10 @@ export async function* plainBlocks(
 ): AsyncGenerator<StoredBlock> {
   for (let offset = start; ;) {
     const { bytesRead } = await handle.read(buffer, 0, buffer.length, offset);
-    const end = framesEnd(buffer.subarray(0, bytesRead));
-    if (end === 0) return;
-    offset += end;
-    yield blockOf(buffer.subarray(0, end));
+    const block = storedFrames(buffer.subarray(0, bytesRead));
+    if (block === undefined) return;
+    offset += block.frameBytes;
+    yield block;
     if (bytesRead < buffer.length) return;
   }
 }

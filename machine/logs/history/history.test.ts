@@ -166,7 +166,7 @@ test('a log is due to move during a read → the read gets all of it', async () 
 test('a client stalls → the logs move, or are removed, and its read says so', async () => {
   await using node = await open();
   await node.start('a', 'web');
-  await node.write('a', noise(400));
+  for (let round = 0; round < 8; round++) await node.write('a', noise(50));
   await node.remove('a');
   const moved = readAll(node);
   await moved.next();
