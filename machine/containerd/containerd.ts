@@ -61,6 +61,7 @@ import { findShims, type Shim } from './shims/find-shims.ts';
 import { Launcher } from './shims/launcher.ts';
 import { ShimExits } from './shims/shim-exits.ts';
 import { ShimGroups, type ShimGroupsDeps } from './shims/shim-groups.ts';
+import { askShim, ShimWatch } from './shims/shim-watch.ts';
 import { endStrayShims } from './shims/stray-shims.ts';
 import { MappedMounts } from './userns/mapped-mounts.ts';
 
@@ -145,6 +146,7 @@ export class ContainerdRuntime implements Runtime {
   readonly #forwarders: LogForwarders;
   readonly #containers: ContainerdContainers;
   readonly #shimGroups: ShimGroups;
+  readonly #shimWatch: ShimWatch;
   readonly #views: ImageViews;
   readonly #mappedMounts: MappedMounts;
   readonly #runc: ProgramFinder<string>;
@@ -167,6 +169,7 @@ export class ContainerdRuntime implements Runtime {
     const trialPlace = { folder: scriptsIn(dataRoot), cgroupParent, info };
     this.ociRuntimes = openRuntimes(runtimes, trialPlace, { ...deps, searchPath });
     this.#shimGroups = openShimGroups(options, { ...deps, runtimes: this.ociRuntimes });
+    this.#shimWatch = openShimWatch(deps);
 
     this.#mappedMounts = new MappedMounts(join(execRoot, 'user-namespaces'), deps.logger);
     const registries = registrySettings(options.registries);
@@ -298,7 +301,12 @@ export class ContainerdRuntime implements Runtime {
     });
     void this.ociRuntimes.look();
     const installing = this.#shimGroups.prepare();
-    this.#loops = [installing, copyingLogs, feed.run(signal), this.daemon?.supervise(signal)];
+    const watching = [
+      feed.run(signal),
+      this.#shimWatch.run(signal),
+      this.daemon?.supervise(signal),
+    ];
+    this.#loops = [installing, copyingLogs, ...watching];
   }
 
   async #removeStrays(): Promise<void> {
@@ -354,6 +362,7 @@ export class ContainerdRuntime implements Runtime {
   }
 
   emit(event: RuntimeEvent): void {
+    if (event.kind === 'start' || event.kind === 'exit') this.#shimWatch.recordChange();
     if (this.#earlyEvents !== undefined && this.#earlyEvents.length < earlyEventsMax) {
       this.#earlyEvents.push(event);
     }
@@ -395,6 +404,11 @@ function openShimGroups(
   const answers = join(execRoot, 'shim-answers');
   const launcher = new Launcher({ scripts: scriptsIn(dataRoot), answers, namespace });
   return new ShimGroups({ ...deps, launcher, parentOf, runsInstalledProgram });
+}
+
+function openShimWatch(deps: OpenedDeps): ShimWatch {
+  const find = (): Promise<readonly Shim[]> => findShims(deps.socketPath, namespace);
+  return new ShimWatch({ ...deps, findShims: find, ask: askShim });
 }
 
 const journalSocket = '/run/systemd/journal/socket';

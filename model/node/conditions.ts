@@ -35,6 +35,7 @@ export type ConditionType =
   | 'network'
   | 'reboot-required'
   | 'runtime'
+  | 'shim-hung'
   | 'small-mtu'
   | 'volume-damaged'
   | 'volume-plugin';

@@ -23,6 +23,7 @@ const needDisk: ReadonlySet<string> = new Set<FindingCode>([
   'edge',
   'manager-stopped',
   'runtime',
+  'shim-hung',
 ]);
 
 /** The id of the symptom of the node's disk, if that takes no writes. */

@@ -23,3 +23,12 @@ export declare const WaitResponse: MessageType<WaitResponse>;
 export declare function createWaitResponse(init?: Partial<WaitResponse>): WaitResponse;
 export declare function readWaitResponse(reader: Reader, end: number): WaitResponse;
 export declare function writeWaitResponse(message: WaitResponse, writer: Writer): Writer;
+
+/** The shim answers at once, unless it is busy with the creation of a container. */
+export interface ConnectRequest {
+  readonly id: string;
+}
+export declare const ConnectRequest: MessageType<ConnectRequest>;
+export declare function createConnectRequest(init?: Partial<ConnectRequest>): ConnectRequest;
+export declare function readConnectRequest(reader: Reader, end: number): ConnectRequest;
+export declare function writeConnectRequest(message: ConnectRequest, writer: Writer): Writer;

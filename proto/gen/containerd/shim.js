@@ -60,3 +60,27 @@ export function readWaitResponse(r, end) {
   return m;
 }
 export const WaitResponse = /* @__PURE__ */ messageType('containerd.task.v2.WaitResponse', createWaitResponse, writeWaitResponse, readWaitResponse);
+
+export function createConnectRequest(init) {
+  return { id: '', ...init };
+}
+export function writeConnectRequest(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  return w;
+}
+export function readConnectRequest(r, end) {
+  const m = createConnectRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ConnectRequest = /* @__PURE__ */ messageType('containerd.task.v2.ConnectRequest', createConnectRequest, writeConnectRequest, readConnectRequest);

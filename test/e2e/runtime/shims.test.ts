@@ -16,8 +16,12 @@ import { after, afterEach, before, describe, it } from 'node:test';
 import { nullLogger } from '#lib/log';
 import { signalProcess } from '#lib/process/start';
 import { identify, parentOf } from '#lib/process-identity';
+import { FakeClock } from '#lib/testing/fake-clock';
+import { shortId } from '#lib/text/human';
+import { NodeConditions } from '#machine/conditions/node-conditions';
 import type { ContainerdRuntime } from '#machine/containerd/containerd';
 import { findShimProcesses, findShims } from '#machine/containerd/shims/find-shims';
+import { askPeriodMs, askShim, ShimWatch } from '#machine/containerd/shims/shim-watch';
 import { callTtrpc } from '#machine/containerd/shims/ttrpc';
 import { plainExecRequest } from '#machine/oci/exec-process';
 import { ownId, readLogs, requestOf } from '#machine/runtime/testing/runtime-suite';
@@ -233,6 +237,34 @@ async function restartBesideHangingShim(): Promise<void> {
   await assertWorks(hung);
 }
 
+async function reportedHang(): Promise<void> {
+  const [hung, other] = [await start('shop.a.1'), await start('blog.a.1')];
+  const conditions = new NodeConditions({ log: nullLogger });
+  const clock = new FakeClock();
+  const socket = runtime.daemon?.paths.socket ?? '';
+  const answered = new Set<string>();
+  const watch = new ShimWatch({
+    ...{ clock, conditions, logger: nullLogger },
+    findShims: () => findShims(socket),
+    ask: (shim, signal) => askShim(shim, signal).then(() => answered.add(shim.id)),
+  });
+  const stopping = new AbortController();
+  process.kill(hung.shim, 'SIGSTOP');
+  try {
+    void watch.run(stopping.signal);
+    await until('the other shim answers', () => answered.has(other.id));
+    await until('the hang is reported', async () => {
+      await clock.advanceAsync(askPeriodMs);
+      return conditions.all[0]?.message.includes(`: ${shortId(hung.id)}. `) === true;
+    });
+    process.kill(hung.shim, 'SIGCONT');
+    await until('it has ended', () => answered.has(hung.id) && conditions.all.length === 0);
+  } finally {
+    stopping.abort();
+    process.kill(hung.shim, 'SIGCONT');
+  }
+}
+
 async function killedBesideHangingShim(): Promise<void> {
   const [hung, other] = [await start('shop.a.1'), await start('blog.a.1')];
   const killed = runtime.daemon?.pid ?? 0;
@@ -268,6 +300,7 @@ describe('shared shims', { skip: skipReason() ?? false }, () => {
   it('tasks of a stack without data → one shim, which outlives its first container', sharing);
   it('a shim is killed → its group ends, and the service keeps replicas', killedShim);
   it('containerd has lost a shim → the next daemon ends it, and no other', lostShim);
+  it('a shim hangs → a condition names its container until it answers', reportedHang);
   it('a shim hangs → the next daemon starts without its answers', restartBesideHangingShim);
   it(
     'containerd has left parts of a bundle, and a socket → they go with the container',
