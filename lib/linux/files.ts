@@ -2,7 +2,7 @@
 import { closeSync, constants, openSync } from 'node:fs';
 import { constants as os } from 'node:os';
 import { ShoalError } from '../errors.ts';
-import { type Call, call, checked, SystemError, tryCall } from './native.ts';
+import { type Call, call, checked, SystemError, tryCall, tryFileCall } from './native.ts';
 import { type Thread, tryCallsOn } from './threads.ts';
 
 const setSignal = 10;
@@ -11,6 +11,8 @@ const readLease = 0;
 const setPipeSize = 1031;
 /** LOCK_EX and LOCK_NB. */
 const lockWithoutWaiting = 2 | 4;
+/** FALLOC_FL_KEEP_SIZE and FALLOC_FL_PUNCH_HOLE. */
+const punchMode = 1 | 2;
 /** glibc has functions for these only since 2.36. */
 const systemCall = { pidfdOpen: 434, pidfdGetfd: 438 } as const;
 
@@ -36,6 +38,11 @@ export async function resizeFifo(path: string, bytes: number): Promise<void> {
   } finally {
     closeSync(fd);
   }
+}
+
+/** Frees a part of a file that is open for writing. It then reads as zeros. Errors: `SystemError`. */
+export async function punchHole(fd: number, start: number, end: number): Promise<void> {
+  checked('punch a hole', await tryFileCall('fallocate', fd, punchMode, start, end - start));
 }
 
 /** Locks a file until the descriptor is closed. Returns false if another process has the lock. */

@@ -17,6 +17,7 @@ export const declarations = {
   connect: 'int connect(int, const void *, unsigned int)',
   dup2: 'int dup2(int, int)',
   execve: 'int execve(const char *, const char **, const char **)',
+  fallocate: 'int fallocate(int, int, long, long)',
   fcntl: 'int fcntl(int, int, long)',
   flock: 'int flock(int, int)',
   getsockopt: 'int getsockopt(int, int, int, void *, void *)',
@@ -48,6 +49,7 @@ export type Call =
   | readonly ['close', fd: number]
   | readonly ['dup2', fd: number, target: number]
   | readonly ['execve', path: string, args: TextList, environment: TextList]
+  | readonly ['fallocate', fd: number, mode: number, offset: number, length: number]
   | readonly ['fcntl', fd: number, command: number, value: number]
   | readonly ['flock' | 'setns', fd: number, flags: number]
   | readonly ['getsockopt', fd: number, level: number, name: number, Int32Array, Int32Array]
@@ -67,7 +69,11 @@ export type Call =
   | readonly ['syscall', call: number, number, number, number]
   | readonly ['unshare', flags: number];
 
-export type NativeFunction = (...args: readonly unknown[]) => number;
+export interface NativeFunction {
+  (...args: readonly unknown[]): number;
+  /** Runs in Node's thread pool. The last argument is the callback. */
+  async(...args: readonly unknown[]): void;
+}
 
 type PollEvents = Partial<Record<'readable' | 'writable', boolean>>;
 
@@ -156,6 +162,17 @@ export function tryCall(...[name, ...args]: Call): number {
     // Linux frees the descriptor even if `close` is interrupted.
     if (errno !== constants.errno.EINTR || name === 'close') return -errno;
   }
+}
+
+/** Like `tryCall`, in Node's thread pool. Only for a call that takes as long as a write to a file. */
+export function tryFileCall(...[name, ...args]: Call): Promise<number> {
+  const { koffi, functions } = native();
+  return new Promise((resolve, reject) => {
+    functions[name].async(...args, (error: unknown, result: number) => {
+      if (error) reject(error);
+      else resolve(result >= 0 ? result : -koffi.errno());
+    });
+  });
 }
 
 /** Returns the result of a call, or throws the `SystemError` for a negative one. */

@@ -32,6 +32,28 @@ export function countSpentBuffer({ length }: Uint8Array): void {
   collect({ type: 'minor' });
 }
 
+/** No pool of Node.js is as large, so a larger memory belongs to one buffer. */
+const ownBytesMin = 128 * 1024;
+
+/**
+ * Frees the memory of a large buffer at once, without any collection. The buffer and all views of it
+ * become empty. It must come from one of Buffer's functions, and nothing may use it any more.
+ */
+export function freeBuffer({ buffer }: Uint8Array): void {
+  if (buffer instanceof ArrayBuffer && buffer.byteLength >= ownBytesMin) buffer.transfer(0);
+}
+
+/**
+ * For the result of zlib, whose native object holds it until the next full collection. Moves its memory
+ * to a new buffer, which is freed with the young generation.
+ */
+export function movedBuffer(result: Buffer<ArrayBuffer>): Buffer {
+  if (result.buffer.byteLength < ownBytesMin) return result;
+  const { byteOffset, length } = result;
+  countSpentBuffer(result);
+  return Buffer.from(result.buffer.transfer(), byteOffset, length);
+}
+
 /** V8 itself lets a busy heap grow to four times its live size. */
 const tightGrowthPercent = 40;
 

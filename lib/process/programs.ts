@@ -102,7 +102,7 @@ export const programs = {
   cut: base('coreutils', 'find the changed files of a volume'),
   du: base('coreutils', 'measure volumes'),
   env: base('coreutils', 'set variables for mount'),
-  fallocate: base('util-linux', 'free the space of copied logs'),
+  fallocate: base('util-linux', 'restore sparse files'),
   find: base('findutils', 'search deep directory trees'),
   head: base('coreutils', 'thaw containers if the daemon fails'),
   hostname: base('hostname', "mark restic's locks"),

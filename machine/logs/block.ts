@@ -4,7 +4,6 @@
  * head is that of the run's first frame, with the length and the raw position of the whole run.
  */
 import { must } from '#lib/assert';
-import { countSpentBuffer } from '#lib/memory/collector';
 import { countLines, endOfLine } from '#model/logging/line-run';
 import type { Cut } from '#model/logging/line-search';
 import {
@@ -80,7 +79,6 @@ export function storedFrames(bytes: Buffer): StoredBlock | undefined {
   const { end, firstMs, lastMs } = measureFrames(bytes);
   if (end === 0) return undefined;
   const frames = Buffer.from(bytes.subarray(0, end));
-  countSpentBuffer(frames);
   let block: Block | undefined;
   const load = (): Block => {
     block ??= blockOf(frames);

@@ -15,23 +15,17 @@ export interface LogLimits {
   readonly batchBytesMax: number;
   /** Pause between batches. It limits copying to about 64 MB/s. */
   readonly batchPauseMs: number;
-  /**
-   * After this much has been copied, the disk space of the raw file is freed. That starts a process,
-   * which costs more than copying a megabyte.
-   */
+  /** After this much has been copied, the disk space of the raw file is freed. */
   readonly punchBytesMin: number;
 }
 
 export const logLimits: LogLimits = {
   segmentBytesMax: 10 * 1024 * 1024,
   segmentsMax: 3,
-  batchBytesMax: 256 * 1024,
-  batchPauseMs: 4,
-  punchBytesMin: 8 * 1024 * 1024,
+  batchBytesMax: 512 * 1024,
+  batchPauseMs: 6,
+  punchBytesMin: 4 * 1024 * 1024,
 };
-
-/** A small log frees its raw files more often, but not for less than this. */
-const smallPunchBytes = 1024 * 1024;
 
 /**
  * Containers that write line by line would cause a copy for each line. Pauses let lines gather, and
@@ -68,7 +62,7 @@ export function limitsOf(limits: LogLimits, requested: LogSettings | undefined):
   const segmentsMax = Math.max(2, files);
   const segmentBytesMax = Math.max(segmentBytesMin, Math.floor((bytes * files) / segmentsMax));
   const batchBytesMax = Math.min(base.batchBytesMax, Math.floor(segmentBytesMax / 4));
-  const punchBytesMin = Math.min(base.punchBytesMin, Math.max(smallPunchBytes, segmentBytesMax));
+  const punchBytesMin = Math.min(base.punchBytesMin, segmentBytesMax);
   return { ...base, segmentsMax, segmentBytesMax, batchBytesMax, punchBytesMin };
 }
 

@@ -38,7 +38,7 @@ const limits: LogLimits = {
   segmentsMax: 3,
   batchBytesMax: 20 * 1024,
   batchPauseMs: 0,
-  // Never punch holes here: that needs `fallocate` and is tested end-to-end.
+  // Some tests copy the same output again.
   punchBytesMin: Number.POSITIVE_INFINITY,
 };
 

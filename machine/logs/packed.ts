@@ -5,7 +5,7 @@
  */
 import type { FileHandle } from 'node:fs/promises';
 import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
-import { countSpentBuffer } from '#lib/memory/collector';
+import { freeBuffer, movedBuffer } from '#lib/memory/collector';
 import { LogBlockHead } from '#proto/gen/shoal';
 import { type Block, noticeBlock, type StoredBlock } from './block.ts';
 
@@ -35,24 +35,14 @@ function damagedBlock(timeMs: number): Block {
   return noticeBlock('a part of this log is damaged on the disk', timeMs).load();
 }
 
-/**
- * zlib's native object holds its result until the next full collection, so a search would cause one
- * for each few megabytes. Memory that is moved to a new buffer is freed with the young generation.
- */
-function young(result: Buffer<ArrayBuffer>): Buffer {
-  // Smaller buffers are parts of a pool.
-  if (result.length < Buffer.poolSize) return result;
-  const { byteOffset, length } = result;
-  countSpentBuffer(result);
-  return Buffer.from(result.buffer.transfer(), byteOffset, length);
-}
-
 function unpack({ firstMs, headsBytes, textBytes }: LogBlockHead, packed: Buffer): Block {
   const size = headsBytes + textBytes;
   try {
     // With a chunk that holds everything, the result is not copied again.
     const chunkSize = Math.min(size, packedFrameBytesMax) + constants.Z_MIN_CHUNK;
-    const content = young(zstdDecompressSync(packed, { chunkSize, maxOutputLength: windowBytes }));
+    const content = movedBuffer(
+      zstdDecompressSync(packed, { chunkSize, maxOutputLength: windowBytes }),
+    );
     if (content.length !== size) return damagedBlock(firstMs);
     return { heads: content.subarray(0, headsBytes), text: content.subarray(headsBytes) };
   } catch {
@@ -66,18 +56,20 @@ function packedBlock(head: LogBlockHead, bytes: Buffer): PackedBlock {
   return { taskId, slot, firstMs, lastMs, frameBytes, bytes, load };
 }
 
+/** The block cannot be loaded again afterwards. */
 export function pack({ load, ...about }: StoredBlock, { taskId, slot }: Writer): PackedBlock {
   const { heads, text } = load();
   const content = Buffer.concat([heads, text]);
-  const packed = zstdCompressSync(content, { params, chunkSize: 64 * 1024 });
-  countSpentBuffer(content);
+  const packed = zstdCompressSync(content, { params, chunkSize: windowBytes });
   const sizes = { headsBytes: heads.length, textBytes: text.length, packedBytes: packed.length };
   const head = { ...about, taskId, slot, ...sizes };
   const encoded = LogBlockHead.encode(head);
   const prefix = Buffer.alloc(prefixBytes);
   prefix.writeUInt32LE(skippableMagic, 0);
   prefix.writeUInt32LE(encoded.length, 4);
-  return packedBlock(head, Buffer.concat([prefix, encoded, packed]));
+  const bytes = Buffer.concat([prefix, encoded, packed]);
+  for (const spent of [text, content, packed]) freeBuffer(spent);
+  return packedBlock(head, bytes);
 }
 
 /** Returns the block with which `bytes` begin; undefined if it is incomplete or invalid. */

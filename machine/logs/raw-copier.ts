@@ -7,9 +7,9 @@ import { fstatSync } from 'node:fs';
 import { type FileHandle, open, stat } from 'node:fs/promises';
 import type { Clock } from '#lib/clock';
 import { explain, unlessMissing } from '#lib/errors';
+import { punchHole } from '#lib/linux/files';
 import type { Logger } from '#lib/log';
-import { mustRun } from '#lib/process/run';
-import { smallJob } from '#lib/process/start';
+import { freeBuffer } from '#lib/memory/collector';
 import { nsPerMs, usPerMs } from '#lib/time-units';
 import { type FrameStream, frameHeadBytes, writeFrameHead } from './frame.ts';
 import { backlogBytesMax, type LogLimits } from './limits.ts';
@@ -18,7 +18,6 @@ import type { RawPositions, SegmentWriter } from './segments.ts';
 
 /** File systems free only whole blocks. */
 const blockBytes = 4096;
-const punchJob = { ...smallJob, deadlineMs: 10_000 };
 
 export interface RawCopierDeps {
   readonly clock: Clock;
@@ -103,7 +102,7 @@ export class RawCopier {
   readonly #deps: RawCopierDeps;
   #handle: FileHandle | undefined;
   #punchedTo = 0;
-  #canPunch = true;
+  #hasWarned = false;
 
   constructor(
     path: string,
@@ -140,6 +139,7 @@ export class RawCopier {
     const now = batchTimeMs(this.#deps.clock);
     const frames = renderFrames(this.#stream, bytes, ends, start, now, this.#times);
     await this.#writer.append(this.#stream, frames, start + consumed);
+    freeBuffer(frames);
     const end = start + consumed - ((start + consumed) % blockBytes);
     if (end - this.#punchedTo >= this.#limits.punchBytesMin) await this.#punch(end);
     return !reachesEnd;
@@ -188,14 +188,14 @@ export class RawCopier {
 
   /** Frees the copied part of the file, to which the shim keeps appending. */
   async #punch(end: number): Promise<void> {
-    if (!this.#canPunch || end <= this.#punchedTo) return;
-    const start = this.#punchedTo - (this.#punchedTo % blockBytes);
-    const range = ['--offset', String(start), '--length', String(end - start)];
+    if (end <= this.#punchedTo) return;
     try {
-      await mustRun(['fallocate', '--punch-hole', ...range, this.#path], punchJob);
+      await using handle = await open(this.#path, 'r+');
+      await punchHole(handle.fd, this.#punchedTo - (this.#punchedTo % blockBytes), end);
       this.#punchedTo = end;
     } catch (error) {
-      this.#canPunch = false;
+      if (this.#hasWarned) return;
+      this.#hasWarned = true;
       const fields = { path: this.#path, reason: explain(error) };
       this.#deps.logger.warn(
         'cannot free copied container output before the container ends',

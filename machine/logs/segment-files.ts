@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { unlessMissing } from '#lib/errors';
+import { freeBuffer } from '#lib/memory/collector';
 import { type StoredBlock, storedFrames } from './block.ts';
 import {
   type PackedBlock,
@@ -126,8 +127,12 @@ export async function* segmentBlocks(folder: string, number: number): AsyncGener
   await using handle = segment.handle;
   if (segment.isPacked) yield* packedBlocks(handle);
   else {
-    const { size } = await handle.stat();
-    if (size > 0) yield* plainBlocks(handle, 0, Buffer.allocUnsafe(packedFrameBytesMax));
+    const buffer = Buffer.allocUnsafe(packedFrameBytesMax);
+    try {
+      yield* plainBlocks(handle, 0, buffer);
+    } finally {
+      freeBuffer(buffer);
+    }
   }
 }
 
@@ -135,6 +140,14 @@ export async function* segmentBlocks(folder: string, number: number): AsyncGener
 export async function firstLineMs(folder: string, number: number): Promise<number> {
   for await (const { firstMs } of segmentBlocks(folder, number)) return firstMs;
   return 0;
+}
+
+const blocksPerWrite = 32;
+
+async function writeAll(target: FileHandle, parts: readonly Buffer[]): Promise<void> {
+  const bytes = Buffer.concat(parts);
+  await target.appendFile(bytes);
+  freeBuffer(bytes);
 }
 
 /** Replaces `path` with a file of these blocks, all at once. */
@@ -146,10 +159,14 @@ export async function writePacked(
   try {
     await using target = await open(temporary, 'w', 0o600);
     let lastMs = 0;
+    let waiting: Buffer[] = [];
     for await (const block of blocks) {
-      await target.appendFile(block.bytes);
       lastMs = Math.max(lastMs, block.lastMs);
+      if (waiting.push(block.bytes) < blocksPerWrite) continue;
+      await writeAll(target, waiting);
+      waiting = [];
     }
+    await writeAll(target, waiting);
     await target.utimes(new Date(lastMs), new Date(lastMs));
     // The caller removes the only other copy.
     await target.sync();
