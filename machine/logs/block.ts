@@ -10,14 +10,15 @@ import {
   type FrameHead,
   type FrameStream,
   frameHeadBytes,
+  lengthIfNext,
   measureFrames,
   readFrameHead,
   writeFrameHead,
 } from './frame.ts';
 import { lineFeed } from './line-splitter.ts';
 
-/** A run becomes one item of a message. */
-const runBytesMax = 64 * 1024;
+/** A run ends once it has this size, because it becomes one item of a message. */
+const runBytesMax = 48 * 1024;
 
 export interface Block {
   readonly heads: Buffer;
@@ -49,25 +50,21 @@ export interface Run {
 
 /** Makes a block of complete frames, and overwrites them. */
 function blockOf(frames: Buffer): Block {
-  const runs: { -readonly [Key in keyof FrameHead]: FrameHead[Key] }[] = [];
-  let at = 0;
+  const runs: FrameHead[] = [];
   let end = 0;
-  let count = 0;
-  for (let head = readFrameHead(frames, at); head !== undefined; head = readFrameHead(frames, at)) {
-    const { kind, length, timeMs, timeNs } = head;
-    const run = runs.at(-1);
-    const isNext = run?.kind === kind && run.timeMs === timeMs && run.timeNs + count === timeNs;
-    if (isNext && frames[end - 1] === lineFeed && run.length + length <= runBytesMax) {
-      run.length += length;
-      run.rawEnd = head.rawEnd;
-      count++;
-    } else {
-      runs.push(head);
-      count = 1;
+  for (let at = 0; at < frames.length;) {
+    const first = must(readFrameHead(frames, at), 'the frames were measured');
+    const start = end;
+    let { length, rawEnd } = first;
+    for (let count = 1; length >= 0; count++) {
+      at += frameHeadBytes + length;
+      frames.copyWithin(end, at - length, at);
+      end += length;
+      const mayGoOn = frames[end - 1] === lineFeed && end - start < runBytesMax;
+      length = mayGoOn ? lengthIfNext(frames, at, first, count, rawEnd) : -1;
+      if (length >= 0) rawEnd += length;
     }
-    at += frameHeadBytes + length;
-    frames.copyWithin(end, at - length, at);
-    end += length;
+    runs.push({ ...first, length: end - start, rawEnd });
   }
   const heads = Buffer.allocUnsafe(runs.length * frameHeadBytes);
   for (const [index, run] of runs.entries()) writeFrameHead(heads, index * frameHeadBytes, run);

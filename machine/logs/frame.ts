@@ -79,6 +79,25 @@ export function readFrameHead(source: Buffer, offset: number): FrameHead | undef
 }
 
 /**
+ * Returns the length of the frame at `offset` if it continues a run of `count` lines, which begins with
+ * `first` and ends at the position `rawEnd`. Otherwise it returns -1.
+ */
+export function lengthIfNext(
+  source: Buffer,
+  offset: number,
+  first: FrameHead,
+  count: number,
+  rawEnd: number,
+): number {
+  if (kindAt(source, offset) !== first.kind) return -1;
+  const length = read32(source, offset + 1);
+  const isNextTime =
+    read48(source, offset + 5) === first.timeMs &&
+    read32(source, offset + 11) === first.timeNs + count;
+  return isNextTime && read48(source, offset + 15) === rawEnd + length ? length : -1;
+}
+
+/**
  * Returns the offset after the last of the complete frames with which `source` begins, and the times
  * of their earliest and latest line, which are 0 without lines.
  */
