@@ -34,13 +34,13 @@ const start: LogPosition = { segment: 0, offset: 0 };
 /** Returns the numbers of the files that may have lines at or after this time. */
 export async function segmentsSince(folder: string, sinceMs = 0): Promise<readonly number[]> {
   const numbers = await listSegments(folder);
-  // A binary search for the last file that begins earlier.
+  // Looks for the last file that begins earlier: from the end in growing steps, and then by halves.
   let [low, high] = [0, sinceMs === 0 ? 0 : numbers.length - 1];
-  while (low < high) {
-    const middle = (low + high + 1) >> 1;
-    const firstMs = await firstLineMs(folder, numbers[middle] ?? 0);
-    if (firstMs > 0 && firstMs < sinceMs) low = middle;
-    else high = middle - 1;
+  for (let step = 0; low < high; step = 2 * step + 1) {
+    const at = Math.max(high - step, (low + high + 1) >> 1);
+    const firstMs = await firstLineMs(folder, numbers[at] ?? 0);
+    if (firstMs > 0 && firstMs < sinceMs) low = at;
+    else high = at - 1;
   }
   return numbers.slice(low);
 }

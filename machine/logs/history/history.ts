@@ -204,9 +204,8 @@ export class NodeLogHistory implements LogHistory {
         (serviceName !== '' && service.name === serviceName) ||
         (stack !== '' && service.stack === stack);
       if (!isNamed && taskPrefix === '') continue;
-      const sources = await sourcesOf(service, query, request);
-      if (!isNamed && !(await hasBlock(sources, signal))) continue;
-      services.push(await describeService(service, sources.length > 0));
+      const hasLines = await hasBlock(await sourcesOf(service, query, request), signal);
+      if (isNamed || hasLines) services.push(await describeService(service, hasLines));
     }
     return { services, upgradedAtMs: this.#state.upgradedAtMs };
   }

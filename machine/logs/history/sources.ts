@@ -61,14 +61,18 @@ export async function sourcesOf(
   return [...ofTasks, ...ofShelf];
 }
 
-/** Whether any of the sources has a line, which says if a task has been on this node. */
+/** Whether any of the sources has a block in its range. */
 export async function hasBlock(
   sources: readonly KeptSource[],
   signal: AbortSignal,
 ): Promise<boolean> {
-  for (const source of sources) {
-    signal.throwIfAborted();
-    for await (const _ of source.open()) return true;
+  // Those with a known range come last, and answer at once.
+  for (const { open, query } of sources.toReversed()) {
+    for await (const block of open()) {
+      signal.throwIfAborted();
+      if (block.lastMs > 0 && overlaps(block, query)) return true;
+      if (block.firstMs > (query.untilMs ?? Number.POSITIVE_INFINITY)) break;
+    }
   }
   return false;
 }
