@@ -33,7 +33,11 @@ services:
     command: sh -c 'echo hello >/index.html; exec httpd -f -h /'
     deploy: { mode: global, labels: { shoal.route: '${domain}:80' } }
   ledger: { image: busybox, command: sleep 1d, init: true, volumes: ['/var/local:/data'] }
-  queue: { image: 'redis:7.2', ${onWorker} }`;
+  queue: { image: 'redis:7.2', ${onWorker} }
+  diary: &diary { image: busybox, command: sh -c 'seq 20000; sleep 1d', init: true, ${onWorker} }
+  packed:
+    <<: *diary
+    logging: { options: { compress: 'true', max-size: 200k, max-file: '5' } }`;
 
 const followed = `
 services:
@@ -134,6 +138,8 @@ function step(title: string, round: string, restart: () => Promise<void>): void 
       await lab.mustShoal('m2', 'stack sync shop');
       await deployRound(round);
     });
+    // The release has written these lines, and compressed those of `packed`.
+    assert.equal(await lab.mustShoal('m2', 'stack logs --raw -E --grep ^777$ site'), '777\n777\n');
     assert.deepEqual(failures, []);
     assert.deepEqual(await listUntouched(), untouched);
   });
