@@ -76,7 +76,7 @@ export class ContainerdContainers implements Containers {
   readonly #records: RecordStore;
   readonly #exits: ExitWatcher;
   readonly #creation: Creator;
-  readonly #initLayer: InitLayer;
+  readonly #initLayer = new InitLayer();
   readonly #start: Starter;
   readonly #ending: Stopper;
   readonly #exec: ExecRunner;
@@ -111,7 +111,6 @@ export class ContainerdContainers implements Containers {
     };
     this.#exits = new ExitWatcher(deps, this.#records, handleExit, signal);
     this.#creation = new Creator(options, deps, this.#records);
-    this.#initLayer = new InitLayer(deps.logger);
     const runDeps = {
       ...deps,
       records: this.#records,
@@ -132,7 +131,11 @@ export class ContainerdContainers implements Containers {
       ...deps,
       ...options,
       mountPoint: join(options.execRoot, 'container-files'),
-      rootMounts: async (id) => this.#initLayer.addTo(await this.#creation.mounts(id)),
+      rootMounts: async (id) => {
+        const mounts = await this.#creation.mounts(id);
+        // The files of a container must stay readable on a full disk.
+        return this.#initLayer.addTo(mounts).catch(() => mounts);
+      },
     });
     const stalled = new StalledOutput({ ...deps, running: () => this.#outputFiles() });
     deps.logs.onFailure = () => stalled.wake();

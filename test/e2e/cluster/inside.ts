@@ -153,6 +153,18 @@ export function insideContainers(): void {
     },
   );
 
+  test('an image whose /dev is a link → the container has a directory there', long, async (t) => {
+    const folder = await mkdtemp(join(tmpdir(), 'shoal-dev-'));
+    t.after(() => rm(folder, { recursive: true }));
+    const script = `cd ${folder}; docker create --name plain busybox; docker export plain | tar -x
+      docker rm plain; rm -r dev; mkdir elsewhere; ln -s elsewhere dev; tar -c . | docker import - linked`;
+    await mustRun('sh', ['-ec', script], { env: { DOCKER_HOST: `unix://${lab.socket('m1')}` } });
+    const look = 'stat -c %F /dev /dev/null; ls /elsewhere';
+    const found = await lab.mustDocker('m1', 'run', '--rm', 'linked', 'sh', '-c', look);
+    assert.equal(found, 'directory\ncharacter special file\n');
+    await lab.mustDocker('m1', 'rmi', 'linked');
+  });
+
   test('a few MB in both directions → unchanged, also in tasks of other nodes', long, async () => {
     const folder = await mkdtemp(join(tmpdir(), 'shoal-bytes-'));
     const file = join(folder, 'bytes');
