@@ -161,6 +161,13 @@ export class ContainerLog extends LogChanges {
     });
   }
 
+  /** Removes what has been copied from the raw files. */
+  freeCopied(): Promise<void> {
+    return this.#turns.run(async () => {
+      for (const copier of this.#copiers) await copier.freeCopied();
+    });
+  }
+
   /** Removes all output so far, copied or not. See `SegmentWriter.erase`. */
   erase(beforeRemoval: () => Promise<void>): Promise<void> {
     return this.#turns.run(async () => {

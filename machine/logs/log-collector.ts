@@ -282,6 +282,7 @@ export class LogCollector {
       }
       if (old.length < numbers.length) {
         for (const number of old) await removeSegment(folder, number);
+        await this.#logs.get(id)?.log.freeCopied();
       } else if (old.length > 0) {
         const running = this.#logs.get(id)?.log;
         const deps = { ...this.#deps, block: this.#block };

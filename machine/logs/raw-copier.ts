@@ -145,6 +145,10 @@ export class RawCopier {
     return !reachesEnd;
   }
 
+  freeCopied(): Promise<void> {
+    return this.#punch(this.#writer.positions[this.#stream]);
+  }
+
   /** Empties the raw file. Returns the position from which to copy. */
   async erase(): Promise<Partial<RawPositions>> {
     const { size = 0 } = (await stat(this.#path, { throwIfNoEntry: false })) ?? {};

@@ -15,7 +15,7 @@ export interface KeptLine extends LogLine {
 export interface LogHistory {
   /** Takes effect in the background. */
   setPolicy(policy: LogPolicy): void;
-  /** Does nothing if it has been done before. */
+  /** Erases all lines so far, whatever the clocks say. The policy does not repeat it. */
   erase(erasure: LogErasure): Promise<void>;
   /** Erases the logs of all services. Call it after their containers were removed. */
   leave(): Promise<void>;

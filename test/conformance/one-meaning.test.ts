@@ -101,6 +101,7 @@ function plain(request: object): object {
     mounts: ____,
     isRestartable: _____,
     replica: ______,
+    stack: _______,
     ...rest
   } = request as Record<string, unknown>;
   const labels = Object.entries((rest.labels ?? {}) as object).filter(

@@ -15,6 +15,7 @@ import {
   createReadKeptLogsRequest,
   LogGapReason,
 } from '#proto/gen/shoal';
+import type { LogErasure } from '#proto/gen/swarm';
 import type { KeptLine } from '../../runtime/log-history.ts';
 import { rawPaths } from '../container-log.ts';
 import { HistoryNode } from '../testing/history-node.ts';
@@ -46,6 +47,16 @@ function readAll({ history }: HistoryNode): AsyncGenerator<readonly KeptLine[]> 
   const selection = createLogSelection({ stdout: true, stderr: true });
   const request = createReadKeptLogsRequest({ selection, sinceMsByService: { web: 0 } });
   return history.read(request, AbortSignal.any([]));
+}
+
+/** Gives the node an erasure through its session, and waits until it has gone through the list. */
+async function learn(node: HistoryNode, erasure: LogErasure): Promise<void> {
+  node.history.setPolicy({
+    retention: '30d',
+    erasures: [erasure, { ...erasure, id: 'last', service: 'x' }],
+  });
+  const state = join(node.root, 'history', 'state.json');
+  await node.until(async () => (await readFile(state, 'utf8')).includes('"last"'), 0);
 }
 
 async function reasonsOf(node: HistoryNode, service: string): Promise<LogGapReason[]> {
@@ -285,12 +296,13 @@ test('an erasure → empties running, removed and moved logs of that name, once,
   await node.remove('removed');
   const erasure = { id: 'e1', service: 'web', serviceId: '', requestedAtMs: node.clock.now() };
   await appendFile(rawPaths(node.logs.folder('runs')).stderr, `${noise(100)}hunter2\n`);
-  await node.history.erase(erasure);
+  // The leader's clock is behind.
+  await node.history.erase({ ...erasure, requestedAtMs: 0 });
   for (const path of await filesOf(node))
     assert.ok(!(await readFile(path)).includes('hunter2'), path);
   await node.write('runs', 'later\n');
   await node.restart();
-  await node.history.erase(erasure);
+  await learn(node, erasure);
   await node.write('runs', 'last\n');
   assert.deepEqual(await node.read(['first', 'web', 'db']), [
     'other stays',
@@ -327,7 +339,7 @@ test('an erasure arrives late → it takes the old files, also of an ended task,
   await node.remove('moved');
   await node.shelveAll();
   await node.logs.reopen('ended');
-  await node.history.erase(erasure);
+  await learn(node, erasure);
   await node.write('ended', 'second run\n');
   assert.deepEqual(await node.read(['web']), ['moved later', 'runs later', 'ended second run']);
 });

@@ -10,7 +10,7 @@ import type { Clock } from '#lib/clock';
 import { writeDurable } from '#lib/disk/durable';
 import type { DiskSpace, Disks } from '#lib/disk/space';
 import { systemDisk } from '#lib/disk/system-disk';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
@@ -134,11 +134,14 @@ export class NodeLogHistory implements LogHistory {
     this.#loop.wake();
   }
 
-  erase({ id, service, serviceId, requestedAtMs }: LogErasure): Promise<void> {
+  erase(erasure: LogErasure): Promise<void> {
+    return this.#erase(erasure, Number.POSITIVE_INFINITY);
+  }
+
+  #erase({ id, service, serviceId }: LogErasure, untilMs: number): Promise<void> {
     const { clock, logs } = this.#deps;
-    const untilMs = requestedAtMs + clockSlackMs;
     return this.#erasing.run(async () => {
-      if (this.#state.erased.includes(id)) return;
+      if (Number.isFinite(untilMs) && this.#state.erased.includes(id)) return;
       for (const found of await this.#services.all()) {
         if (![service, serviceId].includes(found.id) && found.name !== service) continue;
         await this.#services.turns.run(found.id, async () => {
@@ -161,7 +164,7 @@ export class NodeLogHistory implements LogHistory {
   }
 
   async leave(): Promise<void> {
-    for (const { id, tasks, shelf } of await this.#services.all()) {
+    for (const { id, tasks, shelf } of await this.#services.allKnown()) {
       await this.#services.turns.run(id, async () => {
         for (const { containerId } of tasks) await this.#deps.logs.remove(containerId);
         await shelf?.erase(Number.POSITIVE_INFINITY);
@@ -260,7 +263,9 @@ export class NodeLogHistory implements LogHistory {
 
   async #round(): Promise<number> {
     const { clock, disks, logs } = this.#deps;
-    for (const erasure of this.#erasures) await this.#attempt(() => this.erase(erasure));
+    for (const erasure of this.#erasures) {
+      await this.#attempt(() => this.#erase(erasure, erasure.requestedAtMs + clockSlackMs));
+    }
     // On a full disk, the sweep makes the room for what is saved.
     await this.#attempt(async () => {
       await systemDisk.makeDirectory(this.#folder, 0o700).catch(() => undefined);
@@ -296,11 +301,7 @@ export class NodeLogHistory implements LogHistory {
     this.#grownBytes = 0;
     this.#sweepDueMs = clock.monotonic() + sweepPeriodMs;
     // containerd may not start before the disk has room again.
-    const all = await this.#services.all().catch((error: unknown) => {
-      if (!isShoalError(error, 'unavailable')) throw error;
-      return this.#services.all(new Map());
-    });
-    await sweep(all, this.#services, {
+    await sweep(await this.#services.allKnown(), this.#services, {
       expiredBeforeMs: Math.min(this.#times.trustedMs, clock.now()) - retention.keepMs,
       roomFor: (usedBytes) => roomFor(retention, space, usedBytes),
     });

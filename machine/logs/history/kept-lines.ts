@@ -155,9 +155,9 @@ export async function* readKeptLines(
       const runs = await selectRuns(block.load(), block, query, ofTask);
       waiting = waiting.concat(runs.map((run) => ({ ...run, task })));
       waiting.sort((a, b) => a.timeMs - b.timeMs || a.timeNs - b.timeNs);
-      return last.add(
-        waiting.splice(0, waiting.findLastIndex(({ timeMs }) => timeMs <= restMs) + 1),
-      );
+      // After the clock was set back, very many lines share one millisecond.
+      const endMs = Math.max(restMs, block.firstMs + 1);
+      return last.add(waiting.splice(0, waiting.findLastIndex(({ timeMs }) => timeMs < endMs) + 1));
     });
     if (ready.length > 0) yield keptLinesOf(ready);
     else if (isProgressDue()) {

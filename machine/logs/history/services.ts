@@ -1,7 +1,7 @@
 /** Finds all that a node has of each service's logs: those of its containers, and its shelf. */
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { unlessMissing } from '#lib/errors';
+import { unlessCode, unlessMissing } from '#lib/errors';
 import { KeyedMutex } from '#lib/keyed-mutex';
 import { isId, type LogOwner } from '#model/logging/log-owner';
 import type { LogCollector } from '../log-collector.ts';
@@ -75,10 +75,18 @@ export class ServiceLogs {
     });
   }
 
-  /** Errors: unavailable, unless the caller passes the owners of the existing containers. */
-  async all(given?: Owners): Promise<readonly ServiceLog[]> {
+  /** Errors: unavailable, while containerd has not listed its containers yet. */
+  async all(): Promise<readonly ServiceLog[]> {
+    return this.#with(await this.#deps.owners());
+  }
+
+  /** Like `all`, but leaves the existing containers out if they are not known. */
+  async allKnown(): Promise<readonly ServiceLog[]> {
+    return this.#with((await unlessCode(this.#deps.owners(), 'unavailable')) ?? new Map());
+  }
+
+  #with(existing: Owners): readonly ServiceLog[] {
     const { logs, removedLogs } = this.#deps;
-    const existing = given ?? (await this.#deps.owners());
     const tasks = [...new Map([...removedLogs.owners, ...existing])].flatMap(
       ([containerId, owner]): TaskLog[] => {
         const ofExisting = logs.changes(containerId) === undefined ? 'ended' : 'running';
