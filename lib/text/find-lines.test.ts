@@ -26,6 +26,8 @@ test('texts, cases and expressions → the starts of their lines, whatever the o
     ['^abc|\\d\\d$', 'E', [2, 4]],
     ['c$', 'E', [0, 2]],
     ['^$', 'E', [3]],
+    ['.*a\\.c.*', 'E', [0, 2]],
+    ['^\\p{Lu}{3}', 'E', [4]],
     ['c\\s+a', 'E', [2]],
   ] as const;
   for (const [text, flags, expected] of cases) {

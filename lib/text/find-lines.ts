@@ -102,7 +102,11 @@ function expressionOf({ text, isRegexp, ignoresCase }: LinePattern): RegExp {
     throw invalid('invalid regular expression: write \\d, \\s or [a-z] for a class like [:digit:]');
   }
   try {
-    return new RegExp(isRegexp ? text : RegExp.escape(text), ignoresCase ? 'i' : '');
+    if (!isRegexp) return new RegExp(RegExp.escape(text), ignoresCase ? 'i' : '');
+    // Without the flag, `\p{Letter}` is plain text. With it, escapes such as `\"` are errors.
+    const flags = `${ignoresCase ? 'i' : ''}${/\\[pPu]\{/.test(text) ? 'u' : ''}`;
+    // A leading `.*` matches the same lines, but takes quadratic time in all others.
+    return new RegExp(new RegExp(text, flags).source.replace(/^\^?\.\*\??/, ''), flags);
   } catch (error) {
     throw invalid(printable(messageOf(error), 300).replace(/^I/, 'i'));
   }

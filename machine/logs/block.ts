@@ -71,10 +71,15 @@ function blockOf(frames: Buffer): Block {
   return { heads, text: frames.subarray(0, end) };
 }
 
-/** Copies the complete frames with which `bytes` begin. Undefined if there is none. */
-export function storedFrames(bytes: Buffer): StoredBlock | undefined {
-  const { end, firstMs, lastMs } = measureFrames(bytes);
+/**
+ * Copies the complete frames with which `bytes` begin; undefined if there is none. If `hasMore` follows,
+ * it leaves the first pieces of a long line to the next block.
+ */
+export function storedFrames(bytes: Buffer, hasMore: boolean): StoredBlock | undefined {
+  const { end, linesEnd, firstMs, lastMs } = measureFrames(bytes);
   if (end === 0) return undefined;
+  if (hasMore && linesEnd > 0 && linesEnd < end)
+    return storedFrames(bytes.subarray(0, linesEnd), false);
   const frames = Buffer.from(bytes.subarray(0, end));
   let block: Block | undefined;
   const load = (): Block => {

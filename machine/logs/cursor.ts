@@ -1,7 +1,7 @@
 /** Reads a container's rotated log in order, from any position. */
 import { forEachFrame, type StoredBlock } from './block.ts';
 import { type FrameHead, frameHeadBytes } from './frame.ts';
-import { packedBlocks } from './packed.ts';
+import { packedBlocks, packedFrameBytesMax } from './packed.ts';
 import {
   firstLineMs,
   listSegments,
@@ -48,12 +48,14 @@ export async function segmentsSince(folder: string, sinceMs = 0): Promise<readon
 /** Keeps its position between calls. */
 export class Cursor {
   readonly #folder: string;
-  readonly #buffer = Buffer.allocUnsafeSlow(bufferBytes);
+  readonly #buffer: Buffer;
   #segment: number;
   #offset: number;
   #file: Segment | undefined;
 
-  constructor(folder: string, { segment, offset }: LogPosition = start) {
+  /** A search needs blocks that hold long lines whole. */
+  constructor(folder: string, { segment, offset }: LogPosition = start, isForSearch = false) {
+    this.#buffer = Buffer.allocUnsafeSlow(isForSearch ? packedFrameBytesMax : bufferBytes);
     this.#folder = folder;
     this.#segment = segment;
     this.#offset = offset;

@@ -7,6 +7,8 @@
  * position 6.
  */
 
+import { lineFeed } from './line-splitter.ts';
+
 export const frameHeadBytes = 21;
 
 export type FrameStream = 'stdout' | 'stderr';
@@ -98,11 +100,13 @@ export function lengthIfNext(
 }
 
 /**
- * Returns the offset after the last of the complete frames with which `source` begins, and the times
- * of their earliest and latest line, which are 0 without lines.
+ * Returns the offset after the last of the complete frames with which `source` begins, that after
+ * the last one that ends a line, and the times of the earliest and latest line, which are 0 without lines.
  */
-export function measureFrames(source: Buffer): { end: number; firstMs: number; lastMs: number } {
-  const found = { end: 0, firstMs: 0, lastMs: 0 };
+export function measureFrames(
+  source: Buffer,
+): Record<'end' | 'linesEnd' | 'firstMs' | 'lastMs', number> {
+  const found = { end: 0, linesEnd: 0, firstMs: 0, lastMs: 0 };
   while (kindAt(source, found.end) !== undefined) {
     const length = read32(source, found.end + 1);
     if (found.end + frameHeadBytes + length > source.length) break;
@@ -110,6 +114,7 @@ export function measureFrames(source: Buffer): { end: number; firstMs: number; l
     if (length > 0 && (found.firstMs === 0 || timeMs < found.firstMs)) found.firstMs = timeMs;
     if (timeMs > found.lastMs) found.lastMs = timeMs;
     found.end += frameHeadBytes + length;
+    if (length > 0 && source[found.end - 1] === lineFeed) found.linesEnd = found.end;
   }
   return found;
 }

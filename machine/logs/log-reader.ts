@@ -111,8 +111,9 @@ export async function* readLog(
   const found =
     query.tail === undefined ? undefined : await findTail(folder, segments, query, signal);
   const tail = found && new Tail(found.count, query);
-  const cursor = new Cursor(folder, { segment: found?.segment ?? segments[0] ?? 0, offset: 0 });
   const search = query.search?.inLog<Run>();
+  const start = { segment: found?.segment ?? segments[0] ?? 0, offset: 0 };
+  const cursor = new Cursor(folder, start, search !== undefined);
   const isProgressDue = query.search?.progress();
   const { untilMs = Number.POSITIVE_INFINITY, onGap, onCaughtUp } = query;
   /** The last block with lines, and the number of its file. */

@@ -96,6 +96,27 @@ test('any log is compressed → the same frames from any position, and the write
   await fc.assert(property, { numRuns: 10, seed: 114 });
 });
 
+test('long lines → a search sees them whole, and shows the rest of a longer one', async () => {
+  await using temporary = await mkdtempDisposable(join(tmpdir(), 'shoal-packed-'));
+  const folder = temporary.path;
+  const lines = [70, 150, 190, 190, 600].map(
+    (size, at) => `head${at}${'x'.repeat(size * 1_000)}tail${at}\n`,
+  );
+  const last = await write(
+    folder,
+    lines.map((line): Batch => ['stdout', line, 1]),
+    4_000_000,
+  );
+  for (const _ of ['plain', 'compressed']) {
+    for (const [at, line] of lines.entries()) {
+      const text = at < 4 ? `^head${at}x+tail${at}$` : 'head4';
+      const search = new Search(createLogSearch({ text, isRegexp: true }), systemClock);
+      assert.ok((await read(folder, { search })) === line, text);
+    }
+    await compress(folder, last);
+  }
+});
+
 test('a search in many files → context crosses their ends; since and tail count', async () => {
   await using temporary = await mkdtempDisposable(join(tmpdir(), 'shoal-packed-'));
   const folder = temporary.path;

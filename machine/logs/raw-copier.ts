@@ -133,7 +133,9 @@ export class RawCopier {
     const { bytesRead } = await handle.read(block, 0, length, start);
     const reachesEnd = start + bytesRead >= size;
     const bytes = block.subarray(0, bytesRead);
-    const ends = pieceEnds(bytes, atEnd && reachesEnd);
+    // The pieces of a long line stay in one file if they can, so that a search sees it whole.
+    const linesEnd = reachesEnd ? 0 : bytes.lastIndexOf(lineFeed) + 1;
+    const ends = pieceEnds(linesEnd > 0 ? bytes.subarray(0, linesEnd) : bytes, atEnd && reachesEnd);
     const consumed = ends.at(-1) ?? 0;
     if (consumed === 0) return false;
     const now = batchTimeMs(this.#deps.clock);

@@ -105,7 +105,7 @@ export class RemovedLogs {
     this.#timers.delete(id);
     while (!this.#signal.aborted) {
       try {
-        if (owner === undefined || (await this.#deps.shelve(id, owner))) {
+        if (owner === undefined || owner.isHidden || (await this.#deps.shelve(id, owner))) {
           this.#owners.delete(id);
           return await logs.remove(id);
         }

@@ -112,7 +112,7 @@ export async function* plainBlocks(
 ): AsyncGenerator<StoredBlock> {
   for (let offset = start; ;) {
     const { bytesRead } = await handle.read(buffer, 0, buffer.length, offset);
-    const block = storedFrames(buffer.subarray(0, bytesRead));
+    const block = storedFrames(buffer.subarray(0, bytesRead), bytesRead === buffer.length);
     if (block === undefined) return;
     offset += block.frameBytes;
     yield block;

@@ -3,5 +3,8 @@
 /** The detail that marks a line as a note of the manager. */
 export const noteDetail = 'com.docker.swarm.note';
 
+/** Marks a note about lines that may exist, but could not be read. */
+export const failureDetail = 'com.docker.swarm.failure';
+
 /** The header which confirms `grep` and `earlier`. An older manager ignores both. */
 export const searchedHeader = 'shoal-searched';

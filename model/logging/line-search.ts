@@ -51,6 +51,8 @@ export class LineSearch<T> {
     }
     payUpTo(text.length);
     if (end > start) selected.push(cut(start, end));
+    // The rest of a selected line follows in the next text.
+    if (end > 0 && text[end - 1] !== lineFeed) this.#owed++;
     this.#hold(text, end, cut);
     return selected.flat();
   }

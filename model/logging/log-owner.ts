@@ -13,6 +13,8 @@ export interface LogOwner {
   readonly stack: string;
   /** See `hasOwnSize`. */
   readonly hasOwnSize: boolean;
+  /** Set if users cannot read the log, which is then only the buffer of a log driver. */
+  readonly isHidden?: true;
 }
 
 interface Container {
@@ -26,12 +28,11 @@ interface Container {
 /** Ids become the names of files. */
 const idPattern = /^\w{1,64}$/;
 
-/** Undefined for a container that belongs to no service, or whose log users cannot read. */
+/** Undefined for a container that belongs to no service. */
 export function ownerOf({ name, labels, log, stack }: Container): LogOwner | undefined {
   const taskId = labels[taskIdLabel] ?? '';
   const serviceId = labels['com.docker.swarm.service.id'] ?? '';
   if (!idPattern.test(taskId) || !idPattern.test(serviceId)) return undefined;
-  if (!hasReadableLog(log?.driver, log?.options)) return undefined;
   return {
     taskId,
     slot: Number(/\.(\d{1,15})\.\w+$/.exec(name)?.[1] ?? 0),
@@ -39,6 +40,7 @@ export function ownerOf({ name, labels, log, stack }: Container): LogOwner | und
     serviceName: labels['com.docker.swarm.service.name'] ?? '',
     stack: stack ?? labels[stackLabel] ?? '',
     hasOwnSize: hasOwnSize(log),
+    ...(!hasReadableLog(log?.driver, log?.options) && { isHidden: true }),
   };
 }
 

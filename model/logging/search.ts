@@ -66,9 +66,13 @@ export class Search {
       const beginMs = this.#clock.monotonic();
       if (this.#spentMs > searchMsMax + (beginMs - this.#startMs - this.#spentMs) * lastingShare) {
         const problem = `the search has used its ${searchMsMax / 1_000} s`;
-        throw new ShoalError('resource_exhausted', `${problem}: search a shorter time`, {
-          details: searchLimit,
-        });
+        throw new ShoalError(
+          'resource_exhausted',
+          `${problem}: search a shorter time, or simplify the pattern`,
+          {
+            details: searchLimit,
+          },
+        );
       }
       try {
         return await work();

@@ -111,7 +111,7 @@ export async function runLogSearch({ rounds, quick }: BenchOptions): Promise<boo
   try {
     await lab.up('--managers', '1', '--workers', '0');
     await lab.loadImages(['m1']);
-    await lab.mustShoal('m1', 'swarm update --log-retention 2GB');
+    await lab.mustShoal('m1', 'swarm update --yes --log-retention 2GB');
     const pid = Number((await lab.status())[0]?.pid);
     const megabytes = (): number => largestMB([pid], 'RssAnon');
     own.add({ memoryBefore: megabytes() });

@@ -312,6 +312,16 @@ test('an erasure → empties running, removed and moved logs of that name, once,
   assert.deepEqual(await reasonsOf(node, 'first'), [LogGapReason.GAP_ERASED]);
 });
 
+test('the buffer of a log driver that users cannot read → never read, but erased', async () => {
+  await using node = await open();
+  await node.start('a', 'web', { isHidden: true });
+  await node.write('a', 'hunter2\n');
+  assert.deepEqual(await node.read(['web']), []);
+  await node.history.erase({ id: 'e1', service: 'web', serviceId: '', requestedAtMs: 0 });
+  for (const path of await filesOf(node))
+    assert.ok(!(await readFile(path)).includes('hunter2'), path);
+});
+
 test('the node leaves its swarm → no log stays', async () => {
   await using node = await open();
   for (const id of ['moved', 'removed']) {

@@ -19,7 +19,7 @@ async function* blocksOfTask(
 ): AsyncGenerator<KeptBlock> {
   const task = { id: owner.taskId, slot: owner.slot, serviceId: owner.serviceId };
   const [segment = 0] = await segmentsSince(folder, sinceMs);
-  const cursor = new Cursor(folder, { segment, offset: 0 });
+  const cursor = new Cursor(folder, { segment, offset: 0 }, true);
   try {
     let last = segment;
     for await (const block of cursor.readBlocks()) {
@@ -40,7 +40,7 @@ export async function sourcesOf(
   const skipped = new Set(skippedTaskIds);
   const wants = (taskId: string): boolean => taskId.startsWith(taskPrefix);
   const ofTasks = tasks
-    .filter(({ owner }) => wants(owner.taskId) && !skipped.has(owner.taskId))
+    .filter(({ owner }) => !owner.isHidden && wants(owner.taskId) && !skipped.has(owner.taskId))
     .map((task) => ({ firstMs: 0, query, open: () => blocksOfTask(task, query.sinceMs) }));
   const ofShelf = ((await shelf?.files()) ?? [])
     .filter((file) => overlaps(file, query) && (file.taskId === undefined || wants(file.taskId)))
@@ -84,7 +84,7 @@ export async function describeService(
   const { id, name, stack, tasks, shelf } = service;
   const gaps: LogGap[] = [...(shelf?.about.gaps ?? [])];
   for (const { folder, owner } of tasks) {
-    const untilMs = owner.hasOwnSize ? await rotatedUntilMs(folder) : 0;
+    const untilMs = owner.hasOwnSize && !owner.isHidden ? await rotatedUntilMs(folder) : 0;
     if (untilMs > 0) gaps.push({ reason: LogGapReason.GAP_OPTIONS, untilMs });
   }
   return { id, name, stack, hasLines, gaps };

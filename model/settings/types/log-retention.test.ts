@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { keepText, logRetention } from './log-retention.ts';
+import { keepText, logRetention, mayKeepLess } from './log-retention.ts';
 
 test('log retention: an age, a size or both, in usual spellings → the other part keeps its default', () => {
   const cases = [
@@ -14,6 +14,18 @@ test('log retention: an age, a size or both, in usual spellings → the other pa
     const retention = logRetention.parse(text);
     assert.deepEqual([keepText(retention), retention.size], [age, size], text);
   }
+});
+
+test('log retention: a shorter age, less room, or another kind of size → may keep less', () => {
+  const less = (after: string): boolean =>
+    mayKeepLess(logRetention.parse('30d'), logRetention.parse(after));
+  assert.deepEqual(['30d', '5w,6%', '', '30d,4%', '30d,20GB'].map(less), [
+    false,
+    false,
+    true,
+    true,
+    true,
+  ]);
 });
 
 test('log retention: no unit, an unclear one, too little, or a part twice → refused', () => {

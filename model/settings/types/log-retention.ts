@@ -1,4 +1,5 @@
 /** The value of `shoal.log-retention`: an age, a size on each node, or both, such as `30d,10%`. */
+import { humanMemory } from '#lib/text/memory';
 import { parseBytes } from '#lib/text/units';
 import type { ValueType } from '../values.ts';
 
@@ -41,6 +42,22 @@ function parse(text: string): LogRetention {
 }
 
 export const logRetention: ValueType<LogRetention> = { syntax, parse, joiner: ',' };
+
+/** For example `14d in 5% of each disk`. */
+export function retentionText(retention: LogRetention): string {
+  const { size } = retention;
+  const room =
+    'bytes' in size ? `${humanMemory(size.bytes)} on each node` : `${size.percent}% of each disk`;
+  return `${keepText(retention)} in ${room}`;
+}
+
+/** A share and a number of bytes cannot be compared without the disks. */
+export function mayKeepLess(before: LogRetention, after: LogRetention): boolean {
+  const [was, is] = [before.size, after.size];
+  if (after.keepMs < before.keepMs) return true;
+  if ('bytes' in was) return !('bytes' in is) || is.bytes < was.bytes;
+  return 'bytes' in is || is.percent < was.percent;
+}
 
 /** For example `14d` or `36h`. */
 export function keepText({ keepMs }: LogRetention): string {

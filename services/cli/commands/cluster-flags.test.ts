@@ -31,3 +31,11 @@ for (const command of ['init', 'update']) {
 test('swarm update: clear text was chosen before → no question', async () => {
   assert.deepEqual(await sentBy('swarm update --public-traffic clear', 'clear'), clear);
 });
+
+test('--log-retention → needs consent only if an existing swarm would keep less', async () => {
+  assert.match(String(await sentBy('swarm update --log-retention 1d')), /puts data at risk/);
+  for (const line of ['update --log-retention 30d', 'init --log-retention 1d']) {
+    const Labels = { 'shoal.log-retention': line.split(' ').at(-1) };
+    assert.deepEqual(await sentBy(`swarm ${line}`), { Labels });
+  }
+});

@@ -6,6 +6,7 @@ import { parseInteger } from '#lib/text/units';
 import type { Finding } from '#model/base/finding';
 import { readStored } from '#model/settings/read';
 import { permissions, settings, settingsOn } from '#model/settings/table';
+import { mayKeepLess, retentionText } from '#model/settings/types/log-retention';
 import { plainList } from '#model/settings/values';
 import type { ClusterSpecJson } from '#services/shared/api-types/specs';
 import type { ConsentFlags } from '#services/workflows/deploy/gate';
@@ -45,7 +46,22 @@ export function addClusterFlags(command: Command): void {
     .option('--dispatcher-heartbeat <duration>', 'Heartbeat period; a node is down after three')
     .option('--max-snapshots <uint>', "No effect: only stored in the swarm's settings")
     .option('--snapshot-interval <uint>', "No effect: only stored in the swarm's settings")
-    .option('-y, --yes', 'Go on without asking if traffic would not be encrypted');
+    .option(
+      '-y, --yes',
+      'Go on without asking if traffic would not be encrypted, or logs be removed',
+    );
+}
+
+/** A new swarm has no logs yet, so this is only for an update. */
+export function retentionFindings(
+  ...specs: readonly [ClusterSpecJson, ClusterSpecJson]
+): Finding[] {
+  const [before, after] = specs.map(({ Labels }) => readStored(Labels, settings.logRetention));
+  if (!before || !after || !mayKeepLess(before, after)) return [];
+  const Text = `Nodes would keep logs for ${retentionText(after)} instead of ${retentionText(before)}, and remove at once what no longer fits`;
+  return [
+    { Kind: 'logs-removed', Name: settings.logRetention.name, Text, Remedy: '', Harm: 'data' },
+  ];
 }
 
 /** The harm that the change of the settings does. */

@@ -131,6 +131,12 @@ const cases: readonly Case[] = [
   targetCase('update open --password-secret shared', false),
   fallbackCase('udp', true),
   fallbackCase('sctp', false),
+  {
+    line: 'service erase-logs web',
+    answers: { 'DELETE /shoal/v1/services/web/logs': { body: { Places: [] } } },
+    isHarmful: true,
+    changes: sends(/^DELETE/),
+  },
   { line: 'user rotate-ca', answers: {}, isHarmful: true, changes: sends(/^POST/) },
 ];
 

@@ -34,7 +34,10 @@ export function rangeQuery(flags: LogFlags, nowMs: number): NonNullable<CallOpti
   const timeOf = (text: string | undefined): string | undefined =>
     text === undefined ? undefined : parseTimestamp(text, nowMs);
   const { follow, tail } = flags;
-  return { follow, tail, since: timeOf(flags.since), until: timeOf(flags.until) };
+  const [since, until] = [timeOf(flags.since), timeOf(flags.until)];
+  if (Number(since) > Number(until) && Number(until) > 0)
+    throw new Error('--since is later than --until');
+  return { follow, tail, since, until };
 }
 
 export function logQuery(flags: LogFlags, nowMs: number): NonNullable<CallOptions['query']> {

@@ -25,6 +25,7 @@ import {
   applyClusterFlags,
   type ClusterFlags,
   findingsOf,
+  retentionFindings,
   withAuthorityRoots,
 } from './cluster-flags.ts';
 import { joinWithWarnings } from './doctor.ts';
@@ -186,7 +187,10 @@ async function update(context: Context, flags: ClusterFlags & SignatureFlags): P
   const rules = isSigning ? await changedRules(Spec.Labels?.[label] ?? '', flags) : undefined;
   const warnings = rules ? await checkNodes(context) : [];
   const labels = rules === undefined ? {} : { Labels: { ...body.Labels, [label]: rules } };
-  await requireConsent(context, flags, findingsOf(Spec, body));
+  await requireConsent(context, flags, [
+    ...findingsOf(Spec, body),
+    ...retentionFindings(Spec, body),
+  ]);
   const asksForPrivate = flags.defaultUserns !== undefined && isPrivateIn(body);
   if (asksForPrivate) await printKeptServices(context, Spec);
   await client.post('/swarm/update', { query, body: { ...body, ...labels } });

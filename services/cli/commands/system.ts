@@ -5,6 +5,7 @@ import { humanMemory } from '#lib/text/memory';
 import { allowedBy } from '#model/host-access/policy';
 import { readStored } from '#model/settings/read';
 import { settings } from '#model/settings/table';
+import { retentionText } from '#model/settings/types/log-retention';
 import type { NodeJson } from '#services/shared/api-types/cluster';
 import type { InfoJson, VersionJson } from '#services/shared/api-types/node';
 import { unlessRefused } from '#services/shared/client/api';
@@ -20,6 +21,7 @@ export function renderInfo(info: InfoJson): string {
   const managers = (Swarm.RemoteManagers ?? []).map(({ Addr }) => `   ${Addr}\n`).join('');
   const allowed = allowedBy(Swarm.Cluster?.Spec?.Labels).join(', ');
   const traffic = readStored(Swarm.Cluster?.Spec?.Labels, settings.publicTraffic);
+  const retention = readStored(Swarm.Cluster?.Spec?.Labels, settings.logRetention);
   const member =
     Swarm.NodeID === ''
       ? ''
@@ -31,6 +33,7 @@ export function renderInfo(info: InfoJson): string {
             : '',
           allowed === '' ? '' : `  Services May Use: ${allowed}\n`,
           traffic === 'clear' ? '  Public Traffic: clear text\n' : '',
+          Swarm.Cluster ? `  Log Retention: ${retentionText(retention)}\n` : '',
           Swarm.GatewayRange ? `  Gateway Range: ${Swarm.GatewayRange}\n` : '',
           `  Node Address: ${Swarm.NodeAddr}\n`,
           managers === '' ? '' : `  Manager Addresses:\n${managers}`,

@@ -3,7 +3,7 @@ import { shortId } from '#lib/text/human';
 import { parseInteger } from '#lib/text/units';
 import { visible } from '#lib/text/visible';
 import { versionBefore } from '#model/levels/table';
-import { noteDetail, searchedHeader } from '#model/logging/answers';
+import { failureDetail, noteDetail, searchedHeader } from '#model/logging/answers';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
 import { type CallOptions, chunksOf, path } from '#services/shared/client/api';
 import type { Client } from '#services/shared/client/client';
@@ -124,6 +124,7 @@ export async function printTaskLogs(
   const errors = isMerged ? output : new LinePrinter((bytes) => context.note(bytes));
   const notes = isOlder ? [`warning: not covered: earlier tasks, because ${older}\n`] : [];
   let hasLines = false;
+  let hasFailed = false;
   for await (const { isError, bytes } of readFrames(chunksOf(answer))) {
     // A line is `[TIME ]DETAILS TEXT`.
     const line = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -132,6 +133,7 @@ export async function printTaskLogs(
     const details = line.toString('utf8', timeEnd, detailsEnd);
     const text = line.subarray(detailsEnd + 1);
     if (details.includes(noteDetail)) {
+      hasFailed ||= details.includes(failureDetail);
       // They would scroll out of sight.
       if (flags.follow === true) context.note(text.toString());
       else notes.push(text.toString());
@@ -144,7 +146,9 @@ export async function printTaskLogs(
   }
   for (const printer of [output, errors]) printer.end();
   for (const note of notes) context.note(note);
-  if (!hasLines && flags.grep !== undefined) context.note(noMatchText(flags.grep, flags));
+  if (flags.grep === undefined) return;
+  if (hasFailed) throw new Error('the search is incomplete, and may have missed lines');
+  if (!hasLines && flags.tail !== '0') context.note(noMatchText(flags.grep, flags));
 }
 
 function noMatchText(text: string, { regexp }: TaskLogFlags): string {
@@ -152,9 +156,18 @@ function noMatchText(text: string, { regexp }: TaskLogFlags): string {
   return `No line matches.${isLikePattern ? ' For a regular expression, add -E.' : ''}\n`;
 }
 
+function once(text: string, earlier: string | undefined): string {
+  if (earlier === undefined) return text;
+  throw new Error(`give --grep once; -E --grep 'A|B' finds either text`);
+}
+
 export function addTaskLogFlags(command: ShoalCommand): void {
   command
-    .option('--grep <text>', 'Show only the lines that contain this text, also of earlier tasks')
+    .option(
+      '--grep <text>',
+      'Show only the lines that contain this text, also of earlier tasks',
+      once,
+    )
     .option('-E, --regexp', 'Take the text of --grep as a regular expression')
     .option('-i, --ignore-case', 'Let --grep match upper and lower case alike')
     .option('-C, --context <int>', 'Also show this many lines before and after each match')

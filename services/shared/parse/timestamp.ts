@@ -24,7 +24,9 @@ export function parseTimestamp(text: string, nowMs: number): string {
   const ms = datePattern.test(text)
     ? Date.parse(/T\d\d(Z|[+-]|$)/.test(whole) ? whole.replace(/(T\d\d)/, '$1:00') : whole)
     : Number.NaN;
-  if (Number.isNaN(ms)) {
+  // JavaScript takes February 30 for a day in March.
+  const day = text.slice(0, 10);
+  if (Number.isNaN(ms) || !new Date(day).toISOString().startsWith(day)) {
     throw new Error(`invalid time "${text}" (write 10m, 3d, 2026-01-31T12:00:00Z or 1767225600)`);
   }
   return seconds(ms);

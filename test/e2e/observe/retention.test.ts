@@ -59,7 +59,7 @@ describe('retention of logs', long, () => {
     });
     assert.deepEqual(await stack.logs('--grep', 'quiet'), { lines: expected, notes: '' });
     const { stderr } = await lab.shoal('m1', 'service', 'logs', '--grep', 'finished', 'noisy');
-    assert.match(stderr, /not covered: noisy on w1 before/);
+    assert.match(stderr, /not covered: lines of noisy on w1 before/);
     await lab.mustShoal('m1', 'service rm noisy');
   });
 
@@ -95,7 +95,15 @@ describe('retention of logs', long, () => {
     await stack.write('web', 'password hunter2', 1);
     await lab.lab('power-off', 'w1');
     await lab.awaitState('w1', 'down');
-    assert.equal((await stack.logs('--grep', 'hunter2')).notes.match(/node w1/g)?.length, 1);
+    const { code, stderr } = await lab.shoal(
+      'm1',
+      'stack',
+      'logs',
+      '--grep',
+      'hunter2',
+      stack.name,
+    );
+    assert.deepEqual([code, stderr.match(/node w1/g)?.length], [1, 1]);
     const erased = await lab.shoal('m1', 'service', 'erase-logs', '--yes', 'desk_web');
     assert.deepEqual([erased.code, /w1: not erased yet/.test(erased.stdout)], [1, true]);
     await lab.lab('power-on', 'w1');

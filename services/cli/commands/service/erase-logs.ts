@@ -17,7 +17,9 @@ async function eraseLogs(context: Context, name: string, flags: ConsentFlags): P
     else
       context.print(`${Name}: ${State === 'kept' ? 'not erased' : 'not erased yet'}: ${Reason}\n`);
   }
-  if (Places.some(({ State }) => State === 'kept')) throw new Error('some logs were not erased');
+  if (Places.some(({ State }) => State === 'kept')) {
+    throw new Error('some logs were not erased: remove the cause, and run this command again');
+  }
   if (Places.some(({ State }) => State === 'pending')) {
     throw new Error('some logs are not erased yet: those nodes erase them as soon as they can');
   }

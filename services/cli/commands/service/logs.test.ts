@@ -129,6 +129,24 @@ test('service logs --grep → all matches on standard output, and notes on stand
   );
 });
 
+test('service logs --grep: a node has not answered → its matches so far, and the exit code 1', async () => {
+  const note = frame(2, `${prefix}.failure=1,${prefix}.note=1 warning: not covered: w1\n`);
+  const { code, out, err } = await search(
+    ['--raw', '--grep', 'a'],
+    Buffer.concat([note, ...lines]),
+  );
+  assert.deepEqual([code, out], [1, 'a b\noh\n']);
+  assert.match(err, /w1\n.*the search is incomplete/);
+});
+
+test('service logs: a task as its lines name it → asked for by its id; bad times and texts → refused', async () => {
+  const { seen } = await shoal(['service', 'logs', 'shop_web.2.qmm1hy3z8sgf@w1']);
+  assert.match(seen.at(-1)?.request ?? '', /^GET \/services\/qmm1hy3z8sgf\/logs/);
+  assert.match((await run(['--grep', 'a', '--grep', 'b'], lines)).err, /give --grep once/);
+  assert.match((await run(['--since', '1m', '--until', '1h'], lines)).err, /later than --until/);
+  assert.match((await run(['--since', '2027-02-30'], lines)).err, /invalid time/);
+});
+
 test('service logs --grep: no match, an older manager, flags without it → each says so', async () => {
   const none = await search(['--grep', 'error|warn'], Buffer.alloc(0));
   assert.deepEqual(

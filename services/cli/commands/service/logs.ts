@@ -7,14 +7,23 @@ import { addTaskLogFlags, printTaskLogs, type TaskLogFlags } from '../task-logs.
 import { taskHelp } from './inside.ts';
 import { findSlotTask } from './slot-task.ts';
 
-async function logs(context: Context, wanted: string, flags: TaskLogFlags): Promise<void> {
+/** A task's name as it stands before its lines, such as `web.1.xo6zhqfyfg4s@node1`. */
+const shownTask = /^[\w-]+\.[\w-]+\.([a-z0-9]{12,25})(?:@|$)/;
+
+async function logs(context: Context, name: string, flags: TaskLogFlags): Promise<void> {
   const client = context.client();
+  const wanted = shownTask.exec(name)?.[1] ?? name;
   const service = await client.find<ServiceJson>(path`/services/${wanted}`);
   const task =
     service === undefined
       ? ((await client.find<TaskJson>(path`/tasks/${wanted}`)) ??
         (await findSlotTask(client, wanted)))
       : undefined;
+  if (task !== undefined && wanted.includes('.') && flags.grep !== undefined) {
+    context.note(
+      `This searches only the latest task of ${name}. The service's name searches all.\n`,
+    );
+  }
   // Nodes keep the logs of removed services and tasks.
   const url =
     task === undefined
@@ -24,7 +33,7 @@ async function logs(context: Context, wanted: string, flags: TaskLogFlags): Prom
     await printTaskLogs(context, url, flags, flags.grep !== undefined);
   } catch (error) {
     if (!hasStatus(error, 404)) throw error;
-    throw new Error(`no such task or service: ${wanted}`);
+    throw new Error(`no such task or service: ${name}`);
   }
 }
 

@@ -13,6 +13,8 @@ export interface ForgottenTasks {
   readonly tasks: readonly ArchivedTask[];
   /** Why the list is incomplete. */
   readonly problem?: string;
+  /** The time up to which the archive is needed for a task. */
+  untilMsOf?(task: ArchivedTask): number;
 }
 
 type Scope = '' | 'lost' | 'all';
@@ -90,7 +92,7 @@ export async function forgottenInGaps(
       if (isOfScope && Date.parse(task.CreatedAt) <= untilMsOf(task)) yield task;
     }
   }
-  return newestOf(found()).catch(asProblem);
+  return { ...(await newestOf(found()).catch(asProblem)), untilMsOf };
 }
 
 /** With `lost`, only the tasks of nodes that are down or were removed. */

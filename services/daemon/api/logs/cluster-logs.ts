@@ -81,11 +81,11 @@ export class ClusterLogs {
   }
 
   /** Adds tasks to read from the archive. `known` is a task to which a note can belong. */
-  addForgotten({ tasks, problem }: ForgottenTasks, known: readonly Task[] = []): void {
+  addForgotten({ tasks, problem, untilMsOf }: ForgottenTasks, known: readonly Task[] = []): void {
     if (this.query.skipsEnded === true) return;
     for (const task of tasks) {
       this.#shownUpTo.set(task.ID, '');
-      this.#merge.add(({ signal }) => this.#readForgotten(task, signal));
+      this.#merge.add(({ signal }) => this.#readForgotten(task, untilMsOf?.(task), signal));
     }
     const [first] = tasks;
     const ofNodes = known.find(hasStarted) ?? (this.query.hasEarlier ? noTask : undefined);
@@ -151,11 +151,16 @@ export class ClusterLogs {
 
   async *#readForgotten(
     task: ArchivedTask,
+    neededMs: number | undefined,
     signal: AbortSignal,
   ): AsyncGenerator<readonly LogEntry[]> {
     const archive = must(this.#deps.archive, 'the archive has named the task');
     const { selection, tail } = this.query;
-    const query = { ...createLogSelection(selection), tail, after: '' };
+    const ends = [selection.untilMs, neededMs].flatMap((ms) =>
+      ms && Number.isFinite(ms) ? ms : [],
+    );
+    const untilMs = ends.length === 0 ? 0 : Math.min(...ends);
+    const query = { ...createLogSelection(selection), untilMs, tail, after: '' };
     try {
       yield* archive.log(logTaskOf(task), query, signal);
     } catch (error) {

@@ -2,9 +2,12 @@
 import { msOfTimestamp } from '#model/base/time';
 import { logPolicyOf, retentionOf } from '#model/logging/log-policy';
 import { keepText } from '#model/settings/types/log-retention';
-import { type LogGap, LogGapReason } from '#proto/gen/shoal';
-import type { Cluster } from '#proto/gen/swarm';
+import { LogGapReason } from '#proto/gen/shoal';
+import type { Cluster, Task } from '#proto/gen/swarm';
+import { keepsLog } from './cluster-logs.ts';
+import { coverageNote } from './entries.ts';
 import { hostnameOf, type NodeSurvey } from './survey.ts';
+import type { LogEntry } from './types.ts';
 
 export interface CoverageFacts {
   readonly cluster: Cluster | undefined;
@@ -12,6 +15,9 @@ export interface CoverageFacts {
   /** The start of the time that the user has asked for; 0 for all. */
   readonly sinceMs: number;
   readonly nowMs: number;
+  /** The tasks that the swarm lists. */
+  readonly listed: readonly Task[];
+  readonly hasArchive: boolean;
 }
 
 /** `--since 14d` is a little more than 14 days old when it arrives, and the clocks may differ. */
@@ -21,8 +27,8 @@ const reasons: Readonly<Record<LogGapReason, string>> = {
   [LogGapReason.GAP_AGE]: 'the swarm kept logs for a shorter time then',
   [LogGapReason.GAP_ROOM]: 'the logs had no room on the disk ("swarm update --log-retention")',
   [LogGapReason.GAP_OPTIONS]: 'the log options of the service limit its size',
-  [LogGapReason.GAP_ERASED]: 'an admin has erased these lines',
-  [LogGapReason.GAP_SPEED]: 'some lines were written too fast to keep',
+  [LogGapReason.GAP_ERASED]: 'an admin has erased them',
+  [LogGapReason.GAP_SPEED]: 'some were written too fast to keep',
 };
 
 /** Rounds up, so that all is covered from the time that it shows. */
@@ -40,37 +46,41 @@ export function keptSinceMs(cluster: Cluster | undefined, nowMs: number): number
 export function missingUntilMs(facts: CoverageFacts, nodeId: string, serviceId: string): number {
   const found = facts.surveys.find(({ node }) => node.id === nodeId);
   if (found === undefined || found.lack !== undefined) return Number.POSITIVE_INFINITY;
-  const gaps = found.services.find(({ id }) => id === serviceId)?.gaps ?? [];
+  const all = found.services.find(({ id }) => id === serviceId)?.gaps ?? [];
+  const gaps = all.filter(({ reason }) => reason !== LogGapReason.GAP_ERASED);
   const keptMs = keptSinceMs(facts.cluster, facts.nowMs);
   return Math.max(keptMs, found.upgradedAtMs, ...gaps.map(({ untilMs }) => untilMs));
 }
 
-/** One text for each service and reason, with the latest time of all its nodes. */
-function gapTexts(surveys: readonly NodeSurvey[], fromMs: number): readonly string[] {
+/** The latest gap of each service and reason, with all nodes that have one. */
+function gapsOf(
+  surveys: readonly NodeSurvey[],
+  fromMs: number,
+): readonly { reason: LogGapReason; text: string }[] {
   const all = surveys.flatMap(({ node, services }) =>
-    services.flatMap(({ id, name, gaps, visibleSinceMs }) => {
-      const latest = gaps.reduce<LogGap | undefined>((best, gap) => {
-        return best === undefined || gap.untilMs > best.untilMs ? gap : best;
-      }, undefined);
-      if (latest === undefined || latest.untilMs < Math.max(fromMs, visibleSinceMs)) return [];
-      return { ...latest, service: name || id, host: hostnameOf(node) };
-    }),
+    services.flatMap(({ id, name, gaps, visibleSinceMs }) =>
+      gaps
+        .filter(({ untilMs }) => untilMs >= Math.max(fromMs, visibleSinceMs))
+        .map((gap) => ({ ...gap, service: name || id, host: hostnameOf(node) })),
+    ),
   );
   const groups = Map.groupBy(all, ({ service, reason }) => `${service} ${reason}`);
   return [...groups.values()].flatMap((group) => {
     const hosts = [...new Set(group.map(({ host }) => host))].sort().join(', ');
     const time = timeText(Math.max(...group.map(({ untilMs }) => untilMs)));
     return group.slice(0, 1).map(({ service, reason }) => {
-      const why = reasons[reason] ?? 'lines were removed';
-      return `${service} on ${hosts} before ${time}, because ${why}`;
+      const why = reasons[reason] ?? 'they were removed';
+      return { reason, text: `lines of ${service} on ${hosts} before ${time}, because ${why}` };
     });
   });
 }
 
-/** Each text completes "not covered:". */
-export function uncovered({ cluster, surveys, sinceMs, nowMs }: CoverageFacts): readonly string[] {
+/** What the nodes no longer have, or never had. NATS may have it. */
+function lostTexts(
+  { cluster, surveys, sinceMs, nowMs }: CoverageFacts,
+  fromMs: number,
+): readonly string[] {
   const keptMs = keptSinceMs(cluster, nowMs);
-  const fromMs = Math.max(sinceMs, keptMs, 1);
   const texts: string[] = [];
   if (sinceMs < keptMs - slackMs) {
     const kept = keepText(retentionOf(logPolicyOf(cluster)));
@@ -78,18 +88,46 @@ export function uncovered({ cluster, surveys, sinceMs, nowMs }: CoverageFacts): 
   }
   const upgradedMs = Math.max(0, ...surveys.map(({ upgradedAtMs }) => upgradedAtMs));
   if (upgradedMs >= fromMs) {
-    texts.push(
-      `the time before the upgrade of ${timeText(upgradedMs)}, except for the last lines of the last tasks`,
-    );
-  }
-  const grants = surveys.flatMap(({ services }) => services.map((one) => one.visibleSinceMs));
-  const grantedMs = grants.reduce((latest, timeMs) => Math.max(latest, timeMs), 0);
-  if (grantedMs > fromMs) {
-    texts.push(`removed services before ${timeText(grantedMs)}, when you got their stack`);
+    const rest = 'except for the last lines of the last tasks';
+    texts.push(`the time before the upgrade of ${timeText(upgradedMs)}, ${rest}`);
   }
   for (const { hostname, removedAtMs } of Object.values(cluster?.blacklistedCertificates ?? {})) {
     if (removedAtMs < fromMs || hostname === '') continue;
     texts.push(`node ${hostname}, which was removed with its logs at ${timeText(removedAtMs)}`);
   }
-  return [...texts, ...gapTexts(surveys, fromMs), ...surveys.flatMap(({ lack }) => lack ?? [])];
+  return texts;
+}
+
+/** What the user cannot read anywhere. */
+function withheldTexts({ surveys, listed }: CoverageFacts, fromMs: number): readonly string[] {
+  const unread = listed
+    .filter((task) => !keepsLog(task))
+    .map((task) => task.serviceAnnotations?.name);
+  const texts = [...new Set(unread)].map(
+    (name) => `tasks of ${name} whose log driver cannot be read`,
+  );
+  const grants = surveys.flatMap(({ services }) => services.map((one) => one.visibleSinceMs));
+  const grantedMs = grants.reduce((latest, timeMs) => Math.max(latest, timeMs), 0);
+  if (grantedMs <= fromMs) return texts;
+  return [...texts, `removed services before ${timeText(grantedMs)}, when you got their stack`];
+}
+
+export function coverageNotes(facts: CoverageFacts): readonly LogEntry[] {
+  const { cluster, surveys, sinceMs, nowMs, hasArchive } = facts;
+  const fromMs = Math.max(sinceMs, keptSinceMs(cluster, nowMs), 1);
+  const final = (text: string): LogEntry => coverageNote(text, nowMs, false);
+  const ofNodes = (text: string, isFailure = false): LogEntry =>
+    coverageNote(
+      hasArchive ? `${text}; only what NATS has of that is shown` : text,
+      nowMs,
+      isFailure,
+    );
+  return [
+    ...lostTexts(facts, fromMs).map((text) => ofNodes(text)),
+    ...gapsOf(surveys, fromMs).map(({ reason, text }) => {
+      return reason === LogGapReason.GAP_ERASED ? final(text) : ofNodes(text);
+    }),
+    ...withheldTexts(facts, fromMs).map(final),
+    ...surveys.flatMap(({ lack, isAway }) => (lack === undefined ? [] : ofNodes(lack, isAway))),
+  ];
 }

@@ -40,14 +40,14 @@ function note(task: LogTask, text: string, nowMs: number): LogEntry {
 /** In Docker's words, which scripts look for. */
 export function incompleteNote(task: LogTask, reason: string, nowMs: number): LogEntry {
   const text = 'incomplete log stream. some logs could not be retrieved for the following reasons';
-  return note(task, `${text}: ${reason}`, nowMs);
+  return { ...note(task, `${text}: ${reason}`, nowMs), isFailure: true };
 }
 
 export const noTask: LogTask = { id: '', nodeId: '', serviceId: '' };
 
 /** Only for clients that have asked for earlier tasks, because it belongs to no task. */
-export function coverageNote(what: string, nowMs: number, condition = ''): LogEntry {
-  return note(noTask, `not covered${condition}: ${what}`, nowMs);
+export function coverageNote(what: string, nowMs: number, isFailure: boolean): LogEntry {
+  return { ...note(noTask, `not covered: ${what}`, nowMs), isFailure };
 }
 
 const serviceNameDetail = 'com.docker.swarm.service.name';

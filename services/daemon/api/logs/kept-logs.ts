@@ -34,6 +34,6 @@ export async function* readKeptLogs(
   } catch (error) {
     if (signal.aborted) return;
     if (!isShoalError(error)) throw error;
-    yield [coverageNote(`some earlier tasks on node ${Node}: ${error.message}`, clock.now())];
+    yield [coverageNote(`some earlier tasks on node ${Node}: ${error.message}`, clock.now(), true)];
   }
 }

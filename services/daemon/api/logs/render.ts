@@ -1,7 +1,7 @@
 /** Writes lines of logs as the stock client expects them. */
 import { countSpentBuffer } from '#lib/memory/collector';
 import { nextTurn } from '#lib/slices';
-import { noteDetail } from '#model/logging/answers';
+import { failureDetail, noteDetail } from '#model/logging/answers';
 import { endOfLine, type LineRun, splitRun, timeOfLine } from '#model/logging/line-run';
 import { headerBytes, type StreamName, writeFrameHead } from '../http/frames.ts';
 import type { LogEntry } from './types.ts';
@@ -139,7 +139,9 @@ export async function* renderEntries(
   batches: AsyncIterable<readonly LogEntry[]>,
   format: LogFormat,
 ): AsyncGenerator<Uint8Array> {
-  const detailsFor = (entry: LogEntry): string =>
-    detailsOf(entry) + (entry.isNote && format.marksNotes ? `,${noteDetail}=1` : '');
+  const detailsFor = (entry: LogEntry): string => {
+    if (!entry.isNote || !format.marksNotes) return detailsOf(entry);
+    return `${detailsOf(entry)}${entry.isFailure ? `,${failureDetail}=1` : ''},${noteDetail}=1`;
+  };
   for await (const entries of batches) yield* renderRuns(entries, format, detailsFor);
 }

@@ -14,4 +14,6 @@ export interface LogEntry extends LineRun {
   readonly attributes: Readonly<Record<string, string>>;
   /** Set for a message of this manager, which does not belong to a certain time. */
   readonly isNote?: true;
+  /** Set for a note about lines that may exist, but could not be read. */
+  readonly isFailure?: boolean;
 }

@@ -164,3 +164,10 @@ test('NATS → fills what nodes lack, without a line twice; an erasure empties b
   assert.equal(linesIn(await text(shop('&archived=all'))), '');
   assert.equal((await erase('typo')).status, 404);
 });
+
+test('the manager stops → a followed log breaks, and does not end as if it were whole', async () => {
+  const site = await Site.start();
+  await site.post('/services/create', serviceOf('shop', 'web'));
+  const response = await site.api.open('GET', '/services/shop_web/logs?stdout=1&follow=1');
+  await Promise.all([assert.rejects(response.toArray(), /aborted/), site.stop()]);
+});

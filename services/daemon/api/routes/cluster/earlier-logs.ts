@@ -11,8 +11,12 @@ import type { Task } from '#proto/gen/swarm';
 import { forgottenInGaps, type LogScope } from '../../archive/forgotten-tasks.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import type { ClusterLogs } from '../../logs/cluster-logs.ts';
-import { type CoverageFacts, keptSinceMs, missingUntilMs, uncovered } from '../../logs/coverage.ts';
-import { coverageNote } from '../../logs/entries.ts';
+import {
+  type CoverageFacts,
+  coverageNotes,
+  keptSinceMs,
+  missingUntilMs,
+} from '../../logs/coverage.ts';
 import { readKeptLogs } from '../../logs/kept-logs.ts';
 import { survey } from '../../logs/survey.ts';
 import type { RouteDeps } from '../deps.ts';
@@ -75,19 +79,19 @@ export async function findEarlierLogs(
     surveys,
     sinceMs: Math.max(asked.sinceMs, startMs),
     nowMs,
+    listed,
+    hasArchive: backend.archive !== undefined,
   };
   const forgotten = await forgottenInGaps(backend, request, scope, (task) =>
     missingUntilMs(facts, task.NodeID, task.ServiceID),
   );
-  const prefix = backend.archive === undefined ? '' : ', unless NATS has it';
-  const notes = uncovered(facts).map((text) => coverageNote(text, nowMs, prefix));
   return {
     exists: forgotten.tasks.length > 0 || surveys.some(({ services }) => services.length > 0),
     doubt: surveys.find(({ isAway }) => isAway)?.lack,
     addTo: (logs) => {
       logs.addForgotten(forgotten);
       logs.addSource(async function* () {
-        yield notes;
+        yield coverageNotes(facts);
       });
       for (const found of surveys) {
         const services = found.services.filter(({ hasLines }) => hasLines);

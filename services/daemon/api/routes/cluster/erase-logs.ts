@@ -25,7 +25,11 @@ async function attempt(
     return { Name, State: 'erased', Reason: '' };
   } catch (error) {
     if (!isShoalError(error)) throw error;
-    return { Name, State: failure, Reason: error.message };
+    const isLate = error.code === 'deadline_exceeded';
+    const Reason = isLate
+      ? `it has not finished within ${eraseDeadlineMs / 1_000} s`
+      : error.message;
+    return { Name, State: failure, Reason };
   }
 }
 

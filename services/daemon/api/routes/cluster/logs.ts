@@ -95,6 +95,11 @@ function openLogs(
   return logs;
 }
 
+/** Shoal's clients always send `archived`. They get all that is kept of a removed service or stack. */
+function isOwnClient(request: ApiRequest): boolean {
+  return request.text('archived') !== '';
+}
+
 function noLog(): ShoalError {
   return new ShoalError('unimplemented', unreadableLogText);
 }
@@ -109,7 +114,12 @@ function answer(deps: RouteDeps, request: ApiRequest, logs: ClusterLogs, isTty: 
     hasDetails: request.flag('details'),
     marksNotes: request.flag('frames') || request.flag('earlier'),
   };
-  return stream(renderEntries(logs.entries(signal), format), isFramed ? multiplexedType : rawType);
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    yield* renderEntries(logs.entries(signal), format);
+    // A clean end would tell the client that it has all lines.
+    deps.stopping.throwIfAborted();
+  }
+  return stream(chunks(), isFramed ? multiplexedType : rawType);
 }
 
 /** Call this before listing the objects, so that none is missed between the list and the changes. */
@@ -175,9 +185,10 @@ async function stackLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> 
   const { backend } = deps;
   const control = backend.swarm.control();
   const stack = request.param('name');
-  const logs = openLogs(deps, request, { stack });
   const filters = ListServicesRequestFilters.create({ labels: { [stackLabel]: stack } });
   const { services } = await control.listServices({ filters }, callOptions(request));
+  const isRemoved = services.length === 0 && isOwnClient(request);
+  const logs = openLogs(deps, request, { stack }, request.flag('earlier') || isRemoved);
   const serviceIds = services.map(({ id }) => id);
   const listed = services.length === 0 ? [] : await listTasks(control, request, { serviceIds });
   if (listed.length > 0 && !listed.some(keepsLog)) throw noLog();
@@ -198,7 +209,7 @@ const taskIdPattern = /^[a-z0-9]{12,25}$/;
 
 /**
  * The logs of a removed service or task, by its name or id. Docker's client does not ask for them: it
- * looks for the service first. Shoal's client always sends `archived`, and gets all that is kept.
+ * looks for the service first.
  */
 async function removedServiceLogs(
   deps: RouteDeps,
@@ -211,7 +222,7 @@ async function removedServiceLogs(
   const tasks = (await Promise.all(listings))
     .flat()
     .filter((task) => [task.serviceId, task.serviceAnnotations?.name].includes(wanted));
-  const wantsEarlier = request.flag('earlier') || request.text('archived') !== '';
+  const wantsEarlier = request.flag('earlier') || isOwnClient(request);
   const logs = openLogs(deps, request, {}, wantsEarlier);
   if (logs.query.hasEarlier) {
     // As earlier tasks, they bring the name of their service.
