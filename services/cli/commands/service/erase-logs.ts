@@ -1,13 +1,14 @@
 /** `shoal service erase-logs`. */
 import type { ErasedLogsJson } from '#services/shared/api-types/logs';
 import { path } from '#services/shared/client/api';
-import { type ConsentFlags, passGate } from '#services/workflows/deploy/gate';
+import type { ConsentFlags } from '#services/workflows/deploy/gate';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
+import { requireConsent } from '../../terminal/consent.ts';
 
 async function eraseLogs(context: Context, name: string, flags: ConsentFlags): Promise<void> {
   const Text = `All that ${name} has logged so far would be erased, also by earlier services of that name`;
-  await passGate(context, flags, [
+  await requireConsent(context, flags, [
     { Kind: 'logs-erased', Name: name, Text, Remedy: '', Harm: 'data' },
   ]);
   const url = path`/shoal/v1/services/${name}/logs`;

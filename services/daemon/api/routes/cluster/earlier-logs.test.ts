@@ -169,5 +169,5 @@ test('the manager stops → a followed log breaks, and does not end as if it wer
   const site = await Site.start();
   await site.post('/services/create', serviceOf('shop', 'web'));
   const response = await site.api.open('GET', '/services/shop_web/logs?stdout=1&follow=1');
-  await Promise.all([assert.rejects(response.toArray(), /aborted/), site.stop()]);
+  await Promise.all([assert.rejects(response.toArray(), /aborted/), site.api.stop()]);
 });

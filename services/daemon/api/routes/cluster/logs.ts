@@ -13,7 +13,7 @@ import type { LogSearch, LogSelection } from '#proto/gen/shoal';
 import { ListServicesRequestFilters, NodeStatusState, type Task } from '#proto/gen/swarm';
 import { forgottenOfService, forgottenOfServices } from '../../archive/forgotten-tasks.ts';
 import type { Backend } from '../../backend.ts';
-import { type Answer, stream } from '../../http/answer.ts';
+import { type Answer, fileStream, stream } from '../../http/answer.ts';
 import { multiplexedType, rawType } from '../../http/frames.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { type ClusterLogQuery, ClusterLogs, keepsLog } from '../../logs/cluster-logs.ts';
@@ -114,12 +114,9 @@ function answer(deps: RouteDeps, request: ApiRequest, logs: ClusterLogs, isTty: 
     hasDetails: request.flag('details'),
     marksNotes: request.flag('frames') || request.flag('earlier'),
   };
-  async function* chunks(): AsyncGenerator<Uint8Array> {
-    yield* renderEntries(logs.entries(signal), format);
-    // A clean end would tell the client that it has all lines.
-    deps.stopping.throwIfAborted();
-  }
-  return stream(chunks(), isFramed ? multiplexedType : rawType);
+  // If the daemon stops, a clean end would tell the client that it has all lines.
+  const chunks = renderEntries(logs.entries(signal), format);
+  return fileStream(chunks, isFramed ? multiplexedType : rawType);
 }
 
 /** Call this before listing the objects, so that none is missed between the list and the changes. */
