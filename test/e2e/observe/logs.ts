@@ -9,12 +9,12 @@ import { LogStack } from './log-stack.ts';
 export function logTests(): void {
   const stack = new LogStack(lab, 'desk');
   let expected: readonly string[] = [];
-  after(() => lab.shoal('m1', 'stack', 'rm', '--yes', stack.name));
+  after(() => lab.shoal('m1', 'stack', 'rm', stack.name));
 
   it('a stack was removed and deployed again → one search finds a request in all services', async () => {
     await stack.deploy(1);
     expected = await stack.request('7f3a9c');
-    await lab.mustShoal('m1', `stack rm --yes ${stack.name}`);
+    await lab.mustShoal('m1', `stack rm ${stack.name}`);
     await stack.deploy(2);
     assert.deepEqual(await stack.logs('--since', '3d', '--grep', '7f3a9c'), {
       lines: expected,
