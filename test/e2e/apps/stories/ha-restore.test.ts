@@ -50,7 +50,7 @@ describe('a restore of the dump', () => {
     await lab.deploy('postgres-ha', 'staging', 'staging.test');
     const acknowledged = lab.customers.acknowledged().slice(-5);
     await lab.cli('backup run shop_dump');
-    const [steps = ''] = stepsOf("Production's data in staging");
+    const [steps = ''] = stepsOf('Load a dump into another stack');
     await mustType(lab, 'm1', steps.replace('backup restore', '$& --yes'));
     for (const client of ['with-login', 'with-admin']) {
       const line = `service exec staging_dump -- ${client} psql -Atc`;
