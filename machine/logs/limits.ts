@@ -13,7 +13,7 @@ export interface LogLimits {
   readonly isCompressed?: true;
   /** Copied from one stream at a time, before the logs of other containers. */
   readonly batchBytesMax: number;
-  /** Pause between batches. It limits copying to about 64 MB/s. */
+  /** Pause between batches. It limits copying to less than 90 MB/s. */
   readonly batchPauseMs: number;
   /** After this much has been copied, the disk space of the raw file is freed. */
   readonly punchBytesMin: number;

@@ -109,7 +109,7 @@ export class LogCollector {
   readonly #logs = new Map<string, OpenLog>();
   /** Ids of the logs that may have new output, in the order of copying. */
   readonly #due = new Set<string>();
-  /** Whoever opens the files of a log for writing takes a turn. */
+  /** By container id. It serializes the calls that open a log's files for writing. */
   readonly #opening = new KeyedMutex();
   readonly #wakeup = new Wakeup();
   readonly #block: Buffer;
@@ -192,8 +192,8 @@ export class LogCollector {
     // The last file of an earlier run must not be compressed while it gets new lines.
     await this.compressor.stop(folder);
     const log = await ContainerLog.open(folder, limits, deps, pipes !== undefined);
-    if (owner !== undefined)
-      await saveOwner(folder, owner, log.writer.number === 1 && log.writer.size === 0);
+    const isNew = log.writer.number === 1 && log.writer.size === 0;
+    if (owner !== undefined) await saveOwner(folder, owner, isNew, this.#deps.logger);
     const pump = pipes && this.#pump(id, pipes, isKept ? log : undefined);
     const copying = Promise.resolve(false);
     const state = { watcher: undefined, isEnding: false, onComplete: [], onCopied: [], copying };

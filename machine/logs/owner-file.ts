@@ -2,6 +2,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemDisk } from '#lib/disk/system-disk';
+import { explain, hasCode } from '#lib/errors';
+import type { Logger } from '#lib/log';
 import { type LogOwner, parseOwner } from '#model/logging/log-owner';
 
 export async function readOwner(folder: string): Promise<LogOwner | undefined> {
@@ -10,13 +12,20 @@ export async function readOwner(folder: string): Promise<LogOwner | undefined> {
 
 /**
  * It is written when the log begins, so it needs no sync, and again if it is missing at the removal.
- * Never rejects: a container must start and go on a full disk, too.
+ * Never rejects: containers must start and be removed on a full disk, too.
  */
-export async function saveOwner(folder: string, owner: LogOwner, isNew: boolean): Promise<void> {
+export async function saveOwner(
+  folder: string,
+  owner: LogOwner,
+  isNew: boolean,
+  logger: Logger,
+): Promise<void> {
   try {
     if (!isNew && (await readOwner(folder)) !== undefined) return;
     await writeFile(join(folder, 'owner'), JSON.stringify(owner), { mode: 0o600 });
-  } catch {
-    // Only a restart within the ten minutes after the removal needs the file.
+  } catch (error) {
+    // A container that never started has no directory.
+    if (hasCode(error, 'ENOENT')) return;
+    logger.warn('cannot save the owner of a container log', { folder, reason: explain(error) });
   }
 }

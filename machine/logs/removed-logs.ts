@@ -58,7 +58,7 @@ export class RemovedLogs {
   async keep(id: string, keptMs: number, given?: LogOwner): Promise<void> {
     const { clock, logs } = this.#deps;
     await logs.retire(id);
-    if (given !== undefined) await saveOwner(logs.folder(id), given, false);
+    if (given !== undefined) await saveOwner(logs.folder(id), given, false, this.#deps.logger);
     // A repeated removal no longer finds the container.
     const owner = given ?? this.#owners.get(id) ?? (await readOwner(logs.folder(id)));
     try {

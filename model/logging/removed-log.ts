@@ -1,2 +1,2 @@
-/** How long nodes keep the logs of removed tasks, and managers the tasks, so that users find them. */
+/** How long managers remember a removed task, and its log stays in the container's directory. */
 export const removedLogMs = 10 * 60_000;

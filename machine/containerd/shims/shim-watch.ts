@@ -1,5 +1,5 @@
 /**
- * Reports shims that hang. Their containers run on, so nothing else notices until somebody waits for
+ * Reports shims that hang. Their containers run on, so nothing else notices until a call waits for
  * one. The shims are asked directly, because containerd may be waiting for them, too.
  */
 import { type Clock, pause } from '#lib/clock';

@@ -296,6 +296,8 @@ test('an erasure → empties running, removed and moved logs of that name, once,
   await node.remove('removed');
   const erasure = { id: 'e1', service: 'web', serviceId: '', requestedAtMs: node.clock.now() };
   await appendFile(rawPaths(node.logs.folder('runs')).stderr, `${noise(100)}hunter2\n`);
+  await writeFile(join(node.root, 'history', 'first', 'recent.zst.tmp'), 'hunter2');
+  await rm(join(node.root, 'history', 'first', 'recent.zst'), { force: true });
   // The leader's clock is behind.
   await node.history.erase({ ...erasure, requestedAtMs: 0 });
   for (const path of await filesOf(node))

@@ -38,13 +38,13 @@ import { ServiceLogs, type ServiceLogsDeps } from './services.ts';
 import { describeService, hasBlock, sourcesOf } from './sources.ts';
 import { sweep } from './sweep.ts';
 
-/** A look at the disk is one system call. */
+/** How often the free space is read, which takes one system call. */
 const lookPeriodMs = 10_000;
 /** The files are measured when the disk has taken `sweepStepBytes`, and otherwise this often. */
 const sweepPeriodMs = 3_600_000;
 /** Lines expire only by a time that the clock has shown for this long, in case it is wrong. */
 const trustedAfterMs = 10 * 60_000;
-/** A node that erases logs late spares the files that begin later than this after the request. */
+/** A late erasure spares the files that begin at least this long after the request. */
 const clockSlackMs = 10 * 60_000;
 /** A read whose client takes no lines for this long no longer keeps logs from moving. */
 const idleReadMsMax = 5 * 60_000;

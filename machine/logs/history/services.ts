@@ -33,7 +33,7 @@ export interface ServiceLog {
 }
 
 export class ServiceLogs {
-  /** By service id. Whoever adds files to a shelf, or clears it, takes a turn. */
+  /** By service id. It serializes the changes of a shelf's files. */
   readonly turns = new KeyedMutex();
   readonly #folder: string;
   readonly #deps: ServiceLogsDeps;

@@ -184,11 +184,13 @@ export class Shelf {
 
   /** Deletes the files with lines up to this time. Returns whether there were any. */
   async erase(untilMs: number): Promise<boolean> {
+    // A crash may have left this copy.
+    await rm(join(this.#folder, `${recentName}.tmp`), { force: true });
     let count = 0;
     for (const { path, firstMs } of await this.files()) {
       const [first] = firstMs === 0 ? await Array.fromAsync(blocksIn(path)) : [];
       if ((first?.firstMs ?? firstMs) > untilMs) continue;
-      for (const each of [path, `${path}.tmp`]) await rm(each, { force: true });
+      await rm(path, { force: true });
       count++;
     }
     return count > 0;

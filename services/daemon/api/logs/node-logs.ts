@@ -75,7 +75,7 @@ export class NodeLogs {
     this.#changed.signal();
   }
 
-  /** Call when the managers have forgotten the task: the node removes its log. */
+  /** Call when the managers have forgotten the task. A new stream no longer asks for it. */
   remove(taskId: string): void {
     this.#tasks.delete(taskId);
   }
