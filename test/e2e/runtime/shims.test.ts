@@ -119,6 +119,7 @@ async function hangingCreations(): Promise<void> {
   const firsts: Started[] = [];
   for (const stack of stacks) firsts.push(await start(`${stack}.web.1`));
   const other = await start('blog.web.1');
+  const bundles = dirname(readlinkSync(`/proc/${other.shim}/cwd`));
   for (const { shim } of firsts) process.kill(shim, 'SIGSTOP');
   const hanging = stacks.map((stack) => start(`${stack}.api.1`));
   const checks = firsts.map(({ id }) => runtime.containers.exec(id, ['true'], 60_000));
@@ -128,11 +129,11 @@ async function hangingCreations(): Promise<void> {
       'the starts are queued',
       async () => (await runtime.containers.list()).length === 19,
     );
-    const started = Promise.all([
-      startDatabase('hung0'),
-      start('blog.api.1'),
-      start('hung0.new.1'),
-    ]);
+    // The first task that comes to a stopped shim hangs, so this one must not overtake it.
+    const ofSameStack = until('its shim is taken', () =>
+      existsSync(join(bundles, ownId('hung0.api.1'))),
+    ).then(() => start('hung0.new.1'));
+    const started = Promise.all([startDatabase('hung0'), start('blog.api.1'), ofSameStack]);
     const works = started.then((them) => Promise.all([other, ...them].map(assertWorks)));
     // On a busy machine, a shim whose first creation was slow takes no other, which then does not hang.
     assert.ok(await Promise.race([works, Promise.all(hanging).then(() => false)]));
