@@ -8,6 +8,7 @@ import { Backoff } from '#lib/backoff';
 import { sleep } from '#lib/clock';
 import { isSystemError } from '#lib/disk/problem';
 import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
+import { KeyedMutex } from '#lib/keyed-mutex';
 import { Limiter } from '#lib/limiter';
 import { abortable, ignoreRejection } from '#lib/signal';
 import { type Process, Status } from '#proto/gen/containerd/task-types';
@@ -63,6 +64,7 @@ export class ExitWatcher {
   /** Containers whose task this process has deleted since their last start. */
   readonly #deleted = new Set<string>();
   readonly #deletions: Limiter;
+  readonly #keptTasks = new KeyedMutex();
 
   constructor(
     deps: ContainersDeps,
@@ -237,8 +239,14 @@ export class ExitWatcher {
     }
   }
 
+  /** Runs `work`. A deletion of the task waits until it has ended. */
+  keepingTask<T>(id: string, work: () => Promise<T>): Promise<T> {
+    return this.#keptTasks.run(id, work);
+  }
+
   /** Does nothing if there is no task. */
   async deleteTask(id: string): Promise<void> {
+    await this.#keptTasks.run(id, async () => {});
     if (this.#deleted.has(id)) return;
     const { connection, clock, random, shimGroups } = this.#deps;
     await shimGroups.leave(id);

@@ -181,6 +181,21 @@ test('containerd is away for a start, and back for the next → the run is not t
     assert.equal((await exits.wait('c', never)).code, 0);
   }, false));
 
+test('the process ends before its start is answered → the start succeeds, and the task goes later', () =>
+  withFixture(async ({ exits, containerd, run }) => {
+    const { tasks } = containerd.clients;
+    containerd.refusals.push(new ShoalError('not_found', 'no task'));
+    tasks.start = async () => {
+      await exits.wait('c', never);
+      await settle();
+      // containerd reads the pid from the task.
+      return containerd.refusals.length === 0 ? tasks.get() : { pid: 7 };
+    };
+    await run('one\n');
+    await exits.settled('c');
+    assert.equal(containerd.refusals.length, 0);
+  }, false));
+
 test('a read fails when a container exits → the exit is recorded later', () =>
   withFixture(async ({ root, exits, run }) => {
     // Like a lack of file descriptors, this makes reading memory.events fail.

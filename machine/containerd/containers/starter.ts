@@ -126,7 +126,10 @@ export class Starter {
     try {
       await this.#checkCreated(record);
       const { tasks } = this.#deps.connection.clients;
-      const start = tasks.start({ containerId: id, execId: '' }, { deadlineMs: startDeadlineMs });
+      // containerd reads the task again before it answers. A short process may have ended by then.
+      const start = this.#exits.keepingTask(id, () =>
+        tasks.start({ containerId: id, execId: '' }, { deadlineMs: startDeadlineMs }),
+      );
       const started = await this.#records.starting(id, start);
       this.#deps.emit({ kind: 'start', id });
       return started;
