@@ -5,8 +5,8 @@ export interface ErasedLogsJson {
   readonly Places: readonly {
     /** For example `node w1` or `NATS`. */
     readonly Name: string;
-    /** A node that is `pending` erases the logs as soon as it can. */
-    readonly State: 'erased' | 'pending' | 'kept';
+    /** A node that is `pending` erases the logs as soon as it can. A `removed` one never does. */
+    readonly State: 'erased' | 'pending' | 'kept' | 'removed';
     readonly Reason: string;
   }[];
 }

@@ -6,6 +6,13 @@ import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { requireConsent } from '../../terminal/consent.ts';
 
+const stateTexts = {
+  erased: 'erased',
+  pending: 'not erased yet',
+  kept: 'not erased',
+  removed: 'not reached',
+} as const;
+
 async function eraseLogs(context: Context, name: string, flags: ConsentFlags): Promise<void> {
   const Text = `All that ${name} has logged so far would be erased, also by earlier services of that name`;
   await requireConsent(context, flags, [
@@ -14,9 +21,7 @@ async function eraseLogs(context: Context, name: string, flags: ConsentFlags): P
   const url = path`/shoal/v1/services/${name}/logs`;
   const { Places } = await context.client().delete<ErasedLogsJson>(url);
   for (const { Name, State, Reason } of Places) {
-    if (State === 'erased') context.print(`${Name}: erased\n`);
-    else
-      context.print(`${Name}: ${State === 'kept' ? 'not erased' : 'not erased yet'}: ${Reason}\n`);
+    context.print(`${Name}: ${stateTexts[State]}${Reason && `: ${Reason}`}\n`);
   }
   if (Places.some(({ State }) => State === 'kept')) {
     throw new Error('some logs were not erased: remove the cause, and run this command again');

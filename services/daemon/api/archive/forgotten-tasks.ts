@@ -23,7 +23,9 @@ type Deps = Pick<Backend, 'archive' | 'swarm'>;
 /** The stock client does not ask: it fails on the line of a task that it cannot inspect. */
 function scopeOf({ archive }: Deps, request: ApiRequest): Scope {
   const scope = request.text('archived');
-  if (scope === 'lost') return archive === undefined ? '' : scope;
+  // With `earlier`, the nodes' own logs stand in for an archive.
+  const isOptional = scope === 'lost' || (scope === 'all' && request.flag('earlier'));
+  if (isOptional) return archive === undefined ? '' : scope;
   if (scope === '' || scope === 'all') return scope;
   const message = `invalid value for "archived": ${JSON.stringify(scope)}: want lost or all`;
   throw new ShoalError('invalid_argument', message);

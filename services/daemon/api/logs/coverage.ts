@@ -3,7 +3,7 @@ import { msOfTimestamp } from '#model/base/time';
 import { logPolicyOf, retentionOf } from '#model/logging/log-policy';
 import { keepText } from '#model/settings/types/log-retention';
 import { LogGapReason } from '#proto/gen/shoal';
-import type { Cluster, Task } from '#proto/gen/swarm';
+import type { BlacklistedCertificate, Cluster, Task } from '#proto/gen/swarm';
 import { keepsLog } from './cluster-logs.ts';
 import { coverageNote } from './entries.ts';
 import { hostnameOf, type NodeSurvey } from './survey.ts';
@@ -40,6 +40,16 @@ function timeText(timeMs: number): string {
 export function keptSinceMs(cluster: Cluster | undefined, nowMs: number): number {
   const sinceMs = Math.floor(nowMs - retentionOf(logPolicyOf(cluster)).keepMs);
   return sinceMs > msOfTimestamp(cluster?.meta?.createdAt) ? sinceMs : 0;
+}
+
+/** The nodes that were removed at or after a time, as far as the swarm knows their names. */
+export function removedNodes(
+  cluster: Cluster | undefined,
+  fromMs: number,
+): readonly BlacklistedCertificate[] {
+  return Object.values(cluster?.blacklistedCertificates ?? {}).filter(
+    ({ hostname, removedAtMs }) => removedAtMs >= fromMs && hostname !== '',
+  );
 }
 
 /** The time up to which a node may lack lines of a service; infinite if it was not read. */
@@ -91,8 +101,7 @@ function lostTexts(
     const rest = 'except for the last lines of the last tasks';
     texts.push(`the time before the upgrade of ${timeText(upgradedMs)}, ${rest}`);
   }
-  for (const { hostname, removedAtMs } of Object.values(cluster?.blacklistedCertificates ?? {})) {
-    if (removedAtMs < fromMs || hostname === '') continue;
+  for (const { hostname, removedAtMs } of removedNodes(cluster, fromMs)) {
     texts.push(`node ${hostname}, which was removed with its logs at ${timeText(removedAtMs)}`);
   }
   return texts;

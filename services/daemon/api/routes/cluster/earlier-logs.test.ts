@@ -111,11 +111,27 @@ test('an old time, a removed node, a node that is down or older → each is name
     tx.update('cluster', { ...cluster, blacklistedCertificates: { gone } });
   });
   assert.match(await text(recent), /not covered: node w9, which was removed/);
+  const erased = await site.api.call('DELETE', '/shoal/v1/services/shop_web/logs');
+  assert.match(erased.text, /"node w1","State":"erased".*"node w9","State":"removed"/);
   await setWorker(NodeStatusState.DOWN);
   assert.match(
     await text(recent),
     /nothing found in stack: shop; not covered: node w1, which is down/,
   );
+});
+
+test('a listed task of a removed node, or no archive for all tasks → the read is complete', async (t) => {
+  const { site, store, ran, text } = await startWorld(t);
+  const { ID } = await site.post('/services/create', serviceOf('shop', 'web'));
+  await ran('kept', ID, 'shop_web', 'shop');
+  await store.update((tx) => {
+    const task = makeTask(must(tx.service.get(ID), 'created'), 1, TaskState.COMPLETE, 0);
+    tx.create('task', { ...task, nodeId: 'gone' });
+  });
+  assert.match(await text(shop('&grep=kept')), /^[^<]{8}<kept>\n$/);
+  for (const query of ['&running=1', '&tail=0']) {
+    assert.equal((await site.api.call('GET', shop(`&archived=all${query}`))).status, 200);
+  }
 });
 
 test('a node of the previous release → the manager searches its lines', async (t) => {

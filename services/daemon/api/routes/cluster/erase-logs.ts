@@ -7,6 +7,7 @@ import { type LogErasure, type Node, NodeStatusState } from '#proto/gen/swarm';
 import type { ErasedLogsJson } from '#services/shared/api-types/logs';
 import { requireArchive } from '../../archive/lookup.ts';
 import type { ApiRequest } from '../../http/request.ts';
+import { keptSinceMs, removedNodes } from '../../logs/coverage.ts';
 import { eraseDeadlineMs } from '../../logs/limits.ts';
 import { hostnameOf, survey, whyNoHistory } from '../../logs/survey.ts';
 import { asJson, type RouteDeps, type Routes, route } from '../deps.ts';
@@ -25,10 +26,8 @@ async function attempt(
     return { Name, State: 'erased', Reason: '' };
   } catch (error) {
     if (!isShoalError(error)) throw error;
-    const isLate = error.code === 'deadline_exceeded';
-    const Reason = isLate
-      ? `it has not finished within ${eraseDeadlineMs / 1_000} s`
-      : error.message;
+    const Reason =
+      error.code === 'deadline_exceeded' ? 'it has not answered in time' : error.message;
     return { Name, State: failure, Reason };
   }
 }
@@ -46,6 +45,15 @@ async function eraseOnNode(
   }
   const options = { deadlineMs: eraseDeadlineMs };
   return attempt(Name, 'pending', () => backend.agentOf(node.id).eraseLogs(erasure, options));
+}
+
+function removedPlaces({ backend, clock }: RouteDeps): readonly Place[] {
+  const [cluster] = backend.swarm.localStore().view.cluster.all();
+  return removedNodes(cluster, keptSinceMs(cluster, clock.now())).map(({ hostname }) => ({
+    Name: `node ${hostname}`,
+    State: 'removed',
+    Reason: 'it was removed; unless it has left, run "shoal swarm leave --force" there',
+  }));
 }
 
 /** A mistyped name must not look like a success. */
@@ -81,7 +89,8 @@ async function eraseLogs(deps: RouteDeps, request: ApiRequest): Promise<ErasedLo
     .addLogErasure({ service }, callOptions(request))
     .catch(olderLeader('that cannot erase logs'));
   const erasure = must(added.erasure, 'the leader returns what it has stored');
-  const places = await mapInBatches(nodes, (node) => eraseOnNode(deps, node, erasure));
+  const onNodes = await mapInBatches(nodes, (node) => eraseOnNode(deps, node, erasure));
+  const places = [...onNodes, ...removedPlaces(deps)];
   if (backend.archive === undefined) return { Service: service, Places: places };
   const inArchive = await attempt('NATS', 'kept', async () => {
     const archive = requireArchive(backend);

@@ -132,7 +132,7 @@ export function watchCommits(
 
 /**
  * Starts the logs with the listed tasks, and adds the earlier ones of the first scope that has any.
- * The note of a node that is down says all about its listed tasks, too.
+ * The note of a node that is down or was removed says all about its listed tasks, too.
  */
 async function startWithEarlier(
   deps: RouteDeps,
@@ -141,9 +141,12 @@ async function startWithEarlier(
   [scope, other]: readonly [EarlierScope, (EarlierScope | undefined)?],
 ): Promise<EarlierLogs> {
   const nodes = deps.backend.swarm.localStore().view.node;
-  const isDown = ({ nodeId }: Task): boolean =>
-    nodes.get(nodeId)?.status?.state === NodeStatusState.DOWN;
-  logs.start(scope.listed.filter((task) => logs.query.selection.follow || !isDown(task)));
+  const mayAnswer = ({ nodeId }: Task): boolean => {
+    const node = nodes.get(nodeId);
+    if (node === undefined) return false;
+    return logs.query.selection.follow === true || node.status?.state !== NodeStatusState.DOWN;
+  };
+  logs.start(scope.listed.filter(mayAnswer));
   let earlier = await findEarlierLogs(deps, request, scope, logs.query);
   if (!earlier.exists && other) earlier = await findEarlierLogs(deps, request, other, logs.query);
   earlier.addTo(logs);
