@@ -38,16 +38,16 @@ export interface Step {
   run(examples: Examples, pick: Picker): Promise<unknown>;
 }
 
-async function deployShop(lab: AppsLab): Promise<void> {
+async function deployShop(lab: AppsLab, ...flags: readonly string[]): Promise<void> {
   await lab.changeImage('shop:latest', shopBase);
-  await lab.deploy('shop', 'shop');
+  await lab.deploy('shop', 'shop', domain, ...flags);
 }
 
 async function release(lab: AppsLab, end: 'promote' | 'abort'): Promise<void> {
   await lab.cli('service update --force --release 50%:manual --release-check health shop_web');
   await lab.cli(`service ${end} shop_web`);
-  // The file has no steps. `status` lists an abort until the next update.
-  await deployShop(lab);
+  // `status` lists an abort until the next update. The file has no steps, so it takes them away.
+  await deployShop(lab, '--yes');
 }
 
 async function deployCrash(lab: AppsLab): Promise<void> {
@@ -70,6 +70,8 @@ async function lookInside(lab: AppsLab): Promise<void> {
   await lab.cli('service run shop_web node migrate.js');
   await lab.cli('service exec shop_db true');
   await lab.cli('stack logs --tail 20 blog');
+  await lab.cli('stack logs --since 1d --grep POST blog');
+  await lab.cli('stack stats --no-stream');
 }
 
 async function drain(lab: AppsLab, host: string): Promise<void> {
