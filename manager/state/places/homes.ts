@@ -99,6 +99,18 @@ function interruptedBefore(view: ReadTx, task: Task): Task | undefined {
   return last?.stoppedFor === '' ? undefined : last;
 }
 
+/** The node on which the task's replica has data in one of the task's folders or volumes. */
+export function dataNodeOf(view: ReadTx, task: Task): string | undefined {
+  const folder = folderOf(view, task);
+  if (folder?.hasData === true) return folder.nodeId;
+  const key = replicaOf(view, task);
+  if (key === undefined) return undefined;
+  const nodeOf: NodeLookup = (id) => view.node.get(id);
+  const { places } = currentRecord(view, key, tasksOf(view, key, task.serviceId));
+  return volumesOf(task, places, nodeOf).flatMap((volume) => homeOf(volume, nodeOf) ?? [])[0]
+    ?.nodeId;
+}
+
 /** Valid as long as the view. */
 export function readHomes(view: ReadTx): Homes {
   let holders: ReadonlyMap<string, readonly Holder[]> | undefined;

@@ -22,6 +22,8 @@ export interface PlanInput {
   readonly others: ServiceLookup;
   /** The tasks of all services on a node. */
   readonly tasksOn: (nodeId: string) => readonly Task[];
+  /** The node on which the task's replica has data in the task's mounts. */
+  readonly dataNodeOf: (task: Task) => string | undefined;
   /** All nodes. For a global service, those of omitted slots are left out. */
   readonly nodes: () => readonly Node[];
   readonly cluster: Cluster | undefined;

@@ -1,6 +1,7 @@
 /** Makes the plan of one service from a view: for the slots that need attention, if that is enough. */
 
 import type { Random } from '#lib/random';
+import { dataNodeOf } from '#manager/state/places/homes';
 import { type ReadTx, slotKey } from '#manager/state/store/types';
 import { newTaskId } from '#model/base/container-ids';
 import { runsInCopies } from '#model/schedule/status';
@@ -160,6 +161,7 @@ export class ServicePlanner {
         nodeOf: (nodeId) => watch(nodeOf(nodeId)),
       },
       tasksOn: (nodeId) => view.task.where('node', nodeId),
+      dataNodeOf: (task) => dataNodeOf(view, task),
       nodes: () => watch(view.node.all()),
       cluster: view.cluster.all()[0],
       nowMs,

@@ -14,6 +14,7 @@ import { blockingNode } from '../restart/unfit-node.ts';
 import { activeTasks, type SlotKey } from '../slot.ts';
 import { specVersionOf } from '../task.ts';
 import { isRollback, updateConfig } from './config.ts';
+import { inDataOrder } from './data-order.ts';
 import { assessSlots, hasFailed } from './failure.ts';
 import { makeRoom } from './make-room.ts';
 import { monitoringOf } from './monitor.ts';
@@ -140,7 +141,10 @@ function startPending(
   const ready = states.filter((state) => !isUnready(state));
   let spare = spareReplicas(draft) - ready.filter((it) => it.progress.kind === 'starting').length;
   // Unready replicas go first: they have nothing to lose, and the update may mend them.
-  for (const state of [...states.filter(isUnready), ...inTurn(draft, ready)]) {
+  for (const state of Iterator.concat(
+    states.filter(isUnready),
+    inDataOrder(draft, inTurn(draft, ready)),
+  )) {
     const { key, progress } = state;
     if (busy >= slotsMax) return;
     if (progress.kind !== 'pending' || awaitedDrain(draft, key) !== '') continue;
