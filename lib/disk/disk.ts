@@ -96,6 +96,8 @@ export interface Disk {
   visitFiles(directory: string, visit: VisitFile, signal?: AbortSignal): Promise<void>;
   /** Whether the directory is on a file system whose files never reach a disk. */
   isInMemory(directory: string): Promise<boolean>;
+  /** False if the directory's mount has `noexec`. The directory must be writable. */
+  allowsPrograms(directory: string): Promise<boolean>;
   /** Creates the directory and its parents, unless they exist. It syncs nothing. */
   makeDirectory(directory: string, permissions: number): Promise<void>;
   /** Creates the directory and its parents. They are durable once it resolves. */

@@ -6,6 +6,7 @@
 
 import { constants, write } from 'node:fs';
 import {
+  access,
   chmod,
   chown,
   type FileHandle,
@@ -149,6 +150,20 @@ async function removeAroundMounts(directory: string): Promise<void> {
   await unlessCode(rmdir(directory), ...keptByMount);
 }
 
+async function allowsPrograms(directory: string): Promise<boolean> {
+  const probe = join(directory, '.program');
+  await writeFile(probe, '', { mode: 0o700 });
+  try {
+    await access(probe, constants.X_OK);
+    return true;
+  } catch (error) {
+    if (hasCode(error, 'EACCES')) return false;
+    throw error;
+  } finally {
+    await rm(probe, { force: true });
+  }
+}
+
 export const systemDisk: Disk = {
   // The smallest sector of any disk. Larger sectors and pages are multiples of it.
   sectorBytes: 512,
@@ -212,6 +227,7 @@ export const systemDisk: Disk = {
   },
   visitFiles,
   isInMemory: async (directory) => memoryFileSystems.has((await statfs(directory)).type),
+  allowsPrograms,
   makeDirectory,
   makeDurableDirectory,
   syncDirectory,

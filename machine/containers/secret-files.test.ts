@@ -30,7 +30,8 @@ const never: RunCommand = () => Promise.reject(new Error('not expected'));
 
 test('container files: written twice → readable as their mode allows, mounted read-only', () =>
   inFolder(async (folder) => {
-    const files = new SecretFiles(join(folder, 'secrets'), { disk: systemDisk, runCommand: never });
+    const disk = { ...systemDisk, allowsPrograms: async () => true };
+    const files = new SecretFiles(join(folder, 'secrets'), { disk, runCommand: never });
     await files.write('c1', [file('/run/secrets/a', 0o400)]);
     const mounts = await files.write('c1', [file('/run/secrets/a', 0o400), file('/b', 0o755)]);
     assert.deepEqual(
@@ -67,3 +68,16 @@ test('container files: directory on a disk → tmpfs mounted once; without it no
     assert.deepEqual(commands, [command, command]);
   }, tmpdir());
 });
+
+test('container files: directory with noexec → mounted on itself once, so that scripts can run', () =>
+  inFolder(async (directory) => {
+    const commands: string[] = [];
+    const runCommand: RunCommand = async (_program, args) => {
+      commands.push(args.join(' ').replaceAll(directory, 'DIR'));
+      return { code: 0, stdout: '', stderr: '' };
+    };
+    const disk = { ...systemDisk, allowsPrograms: async () => false };
+    const files = new SecretFiles(directory, { disk, runCommand });
+    for (const id of ['c1', 'c2']) await files.write(id, [file('/a', 0o555)]);
+    assert.deepEqual(commands, ['--bind DIR DIR', '-o remount,bind,nosuid,nodev,exec DIR']);
+  }, '/dev/shm'));

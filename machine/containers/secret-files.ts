@@ -47,7 +47,7 @@ export function isTree({ source, isInternal }: MountRequest): boolean {
 
 export interface SecretFilesDeps {
   readonly disk: Disk;
-  /** Mounts a tmpfs if the directory is on a disk. */
+  /** Runs `mount` if the directory is on a disk, or allows no programs. */
   readonly runCommand: RunCommand;
 }
 
@@ -105,18 +105,29 @@ export class SecretFiles {
     return this.#deps.disk.removeTree(join(this.#directory, containerId));
   }
 
-  /** Mounts a tmpfs if the directory is on a disk. Throws `failed_precondition` if that fails. */
+  /** Puts the directory into memory, on a mount that allows programs. Errors: failed_precondition. */
   async #prepare(): Promise<void> {
+    const [directory, { disk }] = [this.#directory, this.#deps];
+    await disk.makeDirectory(directory, ownerOnly.directory);
+    if (!(await disk.isInMemory(directory))) {
+      const options = ['-t', 'tmpfs', '-o', 'mode=700,nosuid,nodev', 'shoal-secrets'];
+      await this.#mount('is on a disk, and mounting a tmpfs there', options);
+    } else if (!(await disk.allowsPrograms(directory))) {
+      // crun 1.27 to 1.29 keep the `noexec` of a source. A new tmpfs would hide earlier files.
+      const what = 'allows no programs, and mounting it again';
+      await this.#mount(what, ['--bind', directory]);
+      await this.#mount(what, ['-o', 'remount,bind,nosuid,nodev,exec']);
+    }
+  }
+
+  async #mount(what: string, options: readonly string[]): Promise<void> {
     const directory = this.#directory;
-    await this.#deps.disk.makeDirectory(directory, ownerOnly.directory);
-    if (await this.#deps.disk.isInMemory(directory)) return;
-    const options = ['-t', 'tmpfs', '-o', 'mode=700,nosuid,nodev', 'shoal-secrets', directory];
-    const { code, stderr } = await this.#deps.runCommand('mount', options, '');
+    const { code, stderr } = await this.#deps.runCommand('mount', [...options, directory], '');
     if (code === 0) return;
     throw new ShoalError(
       'failed_precondition',
-      `secrets and configs cannot be written: ${directory} is on a disk, and mounting a tmpfs ` +
-        `there failed (${stderr.trim()}); start shoald with an --exec-root in memory`,
+      `secrets and configs cannot be written: ${directory} ${what} failed (${stderr.trim()}); ` +
+        'start shoald with an --exec-root in memory, and without noexec',
     );
   }
 }

@@ -50,8 +50,10 @@ echo "git-processes $(grep -c . <<<"$checkouts")"
 echo "git-checkouts $(sort -u <<<"$checkouts" | grep -c .)"
 echo "git-sockets $(find /run/shoal/git -mindepth 1 2>/dev/null | wc -l)"
 echo "processes $(pgrep --count --ns "$shoald" --nslist pid)"
-# A host that boots again inherits /run/netns if the machine has mounted it meanwhile.
-echo "mounts $(cut -d ' ' -f 5 /proc/self/mountinfo | grep -vx /run/netns | grep -cE "^(/run|$data)/")"
+# A host that boots again inherits /run/netns if the machine has mounted it meanwhile. The first
+# secret mounts its directory until the next boot, so that counts only from the second mount on.
+points=$(cut -d ' ' -f 5 /proc/self/mountinfo | awk '$0 != "/run/shoal/secrets" || seen++')
+echo "mounts $(grep -vx /run/netns <<<"$points" | grep -cE "^(/run|$data)/")"
 echo "namespaces $(ip netns list | wc -l)"
 echo "network-objects $({ network_objects && ip -all netns exec bash -c network_objects; } | wc -l)"
 # New hosts differ in these: a host's own block of addresses can equal a prefix that covers all blocks.

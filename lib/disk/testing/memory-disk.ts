@@ -264,6 +264,7 @@ export class MemoryDisk {
       visitFiles: (directory, visit) =>
         perform('open', directory, () => this.#visit(directory, visit)),
       isInMemory: (directory) => perform('open', directory, () => isWithin(this.#tmpfs, directory)),
+      allowsPrograms: async () => true,
       makeDirectory: (directory, permissions) =>
         perform('open', directory, () => {
           admitDirectory(directory);
