@@ -92,6 +92,8 @@ on_node() {
   case $2 in
   *'apt install'*)
     check "$1" "$2" --online
+    # A rented machine has WireGuard in its kernel, but this one may not.
+    check "$1" 'sudo apt install wireguard-go' --online
     check "$1" 'sudo shoal image load --input whoami-1.tar && sudo shoal image tag whoami:1 nginx'
     ;;
   *'swarm init'*)

@@ -21,9 +21,9 @@ boot() {
   mount -o remount,bind,ro "$root/sys"
   mount -t tmpfs -o mode=755 tmpfs "$root/run"
   mount -t tmpfs -o mode=755 tmpfs "$root/dev"
-  mkdir "$root/dev/pts" "$root/dev/shm"
+  mkdir "$root/dev/net" "$root/dev/pts" "$root/dev/shm"
   mount -t devpts -o newinstance,ptmxmode=0666,mode=620 devpts "$root/dev/pts"
-  for device in null zero full random urandom tty; do
+  for device in null zero full random urandom tty net/tun; do
     : >"$root/dev/$device"
     mount --bind "/dev/$device" "$root/dev/$device"
   done
