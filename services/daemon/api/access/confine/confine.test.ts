@@ -435,7 +435,8 @@ describe('confinement', () => {
     }
     for (const text of [overview, (await olga.call(`GET /events?after=oldest&${until}`)).text]) {
       assert.match(text, /shop_app/);
-      assert.doesNotMatch(text, /bank|otto/);
+      // Ids and cursors can contain any short word.
+      assert.doesNotMatch(text, /\b(bank|otto)(\b|_)/);
     }
     await olga.refused(403, /audit/, 'GET /events?audit=1');
     const audit = await site.api.call('GET', `/events?audit=1&after=oldest&${until}`);
