@@ -50,8 +50,8 @@ echo "git-processes $(grep -c . <<<"$checkouts")"
 echo "git-checkouts $(sort -u <<<"$checkouts" | grep -c .)"
 echo "git-sockets $(find /run/shoal/git -mindepth 1 2>/dev/null | wc -l)"
 echo "processes $(pgrep --count --ns "$shoald" --nslist pid)"
-# A host that boots again inherits /run/netns if the machine has mounted it meanwhile. The first
-# secret mounts its directory until the next boot, so that counts only from the second mount on.
+# A host that boots again inherits /run/netns if the machine has mounted it meanwhile.
+# The directory of secrets stays mounted until the next boot, so only further mounts of it count.
 points=$(cut -d ' ' -f 5 /proc/self/mountinfo | awk '$0 != "/run/shoal/secrets" || seen++')
 echo "mounts $(grep -vx /run/netns <<<"$points" | grep -cE "^(/run|$data)/")"
 echo "namespaces $(ip netns list | wc -l)"

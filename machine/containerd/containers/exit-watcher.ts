@@ -239,7 +239,7 @@ export class ExitWatcher {
     }
   }
 
-  /** Runs `work`. A deletion of the task waits until it has ended. */
+  /** Runs `work`, and delays `deleteTask` until `work` has ended. */
   keepingTask<T>(id: string, work: () => Promise<T>): Promise<T> {
     return this.#keptTasks.run(id, work);
   }

@@ -21,7 +21,10 @@ function needsOthersNode({ info, service }: Draft, turn: Turn, all: readonly Tur
   return all.flatMap(oldTasksOf).some((task) => task.nodeId === nodeId);
 }
 
-/** Yields the slots that need such a node last. It looks up only as many slots as the caller takes. */
+/**
+ * Yields the slots in their order, but defers those whose data is on the node of another slot's old
+ * task. It looks up a slot's data only when the caller asks for the next slot.
+ */
 export function* inDataOrder<T extends Turn>(draft: Draft, turns: readonly T[]): Generator<T> {
   const later: T[] = [];
   for (const turn of turns) {

@@ -52,7 +52,7 @@ function removedPlaces({ backend, clock }: RouteDeps): readonly Place[] {
   return removedNodes(cluster, keptSinceMs(cluster, clock.now())).map(({ hostname }) => ({
     Name: `node ${hostname}`,
     State: 'removed',
-    Reason: 'it was removed; unless it has left, run "shoal swarm leave --force" there',
+    Reason: 'it was removed, and keeps its logs unless it has left the swarm itself',
   }));
 }
 
