@@ -81,3 +81,21 @@ test('container files: directory with noexec → mounted on itself once, so that
     for (const id of ['c1', 'c2']) await files.write(id, [file('/a', 0o555)]);
     assert.deepEqual(commands, ['--bind DIR DIR', '-o remount,bind,nosuid,nodev,exec DIR']);
   }, '/dev/shm'));
+
+test('container files: mounting it again fails → no mount stays, and the next write tries again', () =>
+  inFolder(async (folder) => {
+    let mounts = 0;
+    let remountCode = 32;
+    const runCommand: RunCommand = async (program, [option]) => {
+      if (option === '--bind') mounts += 1;
+      if (program === 'umount') mounts -= 1;
+      return { code: option === '-o' ? remountCode : 0, stdout: '', stderr: '' };
+    };
+    const disk = { ...systemDisk, allowsPrograms: async () => false };
+    const files = new SecretFiles(join(folder, 'secrets'), { disk, runCommand });
+    await assert.rejects(files.write('c1', [file('/a', 0o555)]), { code: 'failed_precondition' });
+    assert.equal(mounts, 0);
+    remountCode = 0;
+    await files.write('c1', [file('/a', 0o555)]);
+    assert.equal(mounts, 1);
+  }, '/dev/shm'));

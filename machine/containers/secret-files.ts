@@ -116,7 +116,13 @@ export class SecretFiles {
       // crun 1.27 to 1.29 keep the `noexec` of a source. A new tmpfs would hide earlier files.
       const what = 'allows no programs, and mounting it again';
       await this.#mount(what, ['--bind', directory]);
-      await this.#mount(what, ['-o', 'remount,bind,nosuid,nodev,exec']);
+      try {
+        await this.#mount(what, ['-o', 'remount,bind,nosuid,nodev,exec']);
+      } catch (error) {
+        // Otherwise each attempt would add a mount.
+        await this.#deps.runCommand('umount', [directory], '');
+        throw error;
+      }
     }
   }
 
