@@ -11,7 +11,8 @@ export async function readOwner(folder: string): Promise<LogOwner | undefined> {
 }
 
 /**
- * It is written when the log begins, so it needs no sync, and again if it is missing at the removal.
+ * It is written when the log begins, without a sync. If it is missing or damaged at the removal, it
+ * is written again, with a sync, because nothing else names the owner after that.
  * Never rejects: containers must start and be removed on a full disk, too.
  */
 export async function saveOwner(
@@ -22,7 +23,7 @@ export async function saveOwner(
 ): Promise<void> {
   try {
     if (!isNew && (await readOwner(folder)) !== undefined) return;
-    await writeFile(join(folder, 'owner'), JSON.stringify(owner), { mode: 0o600 });
+    await writeFile(join(folder, 'owner'), JSON.stringify(owner), { mode: 0o600, flush: !isNew });
   } catch (error) {
     // A container that never started has no directory.
     if (hasCode(error, 'ENOENT')) return;
