@@ -23,7 +23,7 @@ import {
 } from '#proto/gen/swarm';
 import { awaitedFolder, type Folder, folderOf } from './folders.ts';
 import { Heirs } from './heirs.ts';
-import { homeOf, mayHaveData, type NodeLookup, volumesOf } from './places.ts';
+import { homeOf, type MountedVolume, mayHaveData, type NodeLookup, volumesOf } from './places.ts';
 import { allRecords, currentRecord, isSlot, replicaOf, storedRecord, tasksOf } from './records.ts';
 
 /** A replica that has data in a volume. */
@@ -99,16 +99,25 @@ function interruptedBefore(view: ReadTx, task: Task): Task | undefined {
   return last?.stoppedFor === '' ? undefined : last;
 }
 
+/** The volumes of the task in which its replica has data, each with its home. */
+export function volumeHomesOf(
+  view: ReadTx,
+  task: Task,
+): readonly { source: MountedVolume['source']; home: VolumePlace }[] {
+  const key = replicaOf(view, task);
+  if (key === undefined) return [];
+  const nodeOf: NodeLookup = (id) => view.node.get(id);
+  const { places } = currentRecord(view, key, tasksOf(view, key, task.serviceId));
+  return volumesOf(task, places, nodeOf).flatMap((volume) => {
+    const home = homeOf(volume, nodeOf);
+    return home === undefined ? [] : { source: volume.source, home };
+  });
+}
+
 /** The node on which the task's replica has data in one of the task's folders or volumes. */
 export function dataNodeOf(view: ReadTx, task: Task): string | undefined {
   const folder = folderOf(view, task);
-  if (folder?.hasData === true) return folder.nodeId;
-  const key = replicaOf(view, task);
-  if (key === undefined) return undefined;
-  const nodeOf: NodeLookup = (id) => view.node.get(id);
-  const { places } = currentRecord(view, key, tasksOf(view, key, task.serviceId));
-  return volumesOf(task, places, nodeOf).flatMap((volume) => homeOf(volume, nodeOf) ?? [])[0]
-    ?.nodeId;
+  return folder?.hasData === true ? folder.nodeId : volumeHomesOf(view, task)[0]?.home.nodeId;
 }
 
 /** Valid as long as the view. */

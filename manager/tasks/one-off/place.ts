@@ -1,8 +1,7 @@
 /** Chooses the replica whose volumes `service run` uses, and the node on which it runs. Pure. */
 
 import { ShoalError } from '#lib/errors';
-import { homeOf, volumesOf } from '#manager/state/places/places';
-import { currentRecord, replicaOf, tasksOf } from '#manager/state/places/records';
+import { volumeHomesOf } from '#manager/state/places/homes';
 import type { ReadTx } from '#manager/state/store/types';
 import { unmetConstraint } from '#model/base/constraint';
 import { compareCreation } from '#model/base/creation-order';
@@ -46,23 +45,17 @@ function modelOf(view: ReadTx, service: Service, replica: string): Task | undefi
 
 /** The node that has the replica's data. The task must not create those volumes again. */
 function placeWithData(view: ReadTx, replica: Task): Place {
-  const key = replicaOf(view, replica);
-  const record = key && currentRecord(view, key, tasksOf(view, key, replica.serviceId));
-  const nodeOf = (id: string) => view.node.get(id);
-  const homes = volumesOf(replica, record?.places ?? [], nodeOf).flatMap((volume) => {
-    const home = homeOf(volume, nodeOf);
-    return home === undefined ? [] : { ...home, source: volume.source };
-  });
-  const [home] = homes;
+  const homes = volumeHomesOf(view, replica);
+  const home = homes[0]?.home;
   const name = replica.serviceAnnotations?.name;
-  if (home === undefined || nodeOf(home.nodeId) === undefined) {
+  if (home === undefined || view.node.get(home.nodeId) === undefined) {
     const problem = home
       ? `volume ${home.name} of ${name} is on node ${home.hostname}, which has left the swarm`
       : `${name} has not run yet, so no node has its volumes`;
     throw new ShoalError('failed_precondition', `${problem}: use --volumes none`);
   }
   const expected = homes
-    .filter(({ nodeId }) => nodeId === home.nodeId)
+    .filter((one) => one.home.nodeId === home.nodeId)
     .map((one) => sourceKey(one.source));
   const localVolumes = TaskVolumes.create({ expected });
   return { slot: replica.slot, nodeId: home.nodeId, localVolumes };
