@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { NodeSpecAvailability, UpdateConfig } from '#proto/gen/swarm';
+import { NodeSpecAvailability, TaskStatus, UpdateConfig } from '#proto/gen/swarm';
 import type { DataCluster } from '../../scheduler/volumes/testing/data-cluster.ts';
 import { story } from '../../scheduler/volumes/testing/stories.ts';
 
@@ -22,6 +22,11 @@ async function wander(cluster: DataCluster, nodeIds: readonly string[]): Promise
   return placesOf(cluster);
 }
 
+const remedies = {
+  'they may share a node': { maxReplicas: 2 },
+  'they may stop together': { update: UpdateConfig.create({ parallelism: 0 }) },
+};
+
 for (const sources of [['/srv/pg'], ['db-{{.Task.Slot}}']]) {
   const update = UpdateConfig.create({ parallelism: 1 });
   const settings = { sources, replicas: 2, maxReplicas: 1, constraints: ['node.id!=c'], update };
@@ -38,16 +43,35 @@ for (const sources of [['/srv/pg'], ['db-{{.Task.Slot}}']]) {
   );
 
   story(
-    `${sources} comes back to replicas that have swapped nodes → both run on, until they may stop together`,
+    `${sources} comes back to replicas that are not ready without it → they keep that order`,
     async (cluster) => {
       const homes = await placesOf(cluster);
-      const swapped = await wander(cluster, [...homes, 'c']);
-      assert.equal(swapped, `${homes[1]}${homes[0]}`);
+      assert.equal(await wander(cluster, [...homes]), `c${homes[0]}`);
+      await cluster.store.update((tx) => {
+        for (const task of cluster.wanted()) {
+          const status = TaskStatus.create({ ...task.status, err: 'not ready' });
+          tx.update('task', { ...task, status });
+        }
+      });
       await cluster.deploy({ sources });
-      assert.equal((await placesOf(cluster)).replace('-', ''), swapped);
-      await cluster.deploy({ update: UpdateConfig.create({ parallelism: 0 }) });
       assert.equal(await placesOf(cluster), homes);
     },
-    settings,
+    { ...settings, containerLabels: { 'shoal.ready-cmd': 'true' } },
   );
+
+  for (const [name, remedy] of Object.entries(remedies)) {
+    story(
+      `${sources} comes back to replicas that have swapped nodes → both run on, until ${name}`,
+      async (cluster) => {
+        const homes = await placesOf(cluster);
+        const swapped = await wander(cluster, [...homes, 'c']);
+        assert.equal(swapped, `${homes[1]}${homes[0]}`);
+        await cluster.deploy({ sources });
+        assert.equal((await placesOf(cluster)).replace('-', ''), swapped);
+        await cluster.deploy(remedy);
+        assert.equal(await placesOf(cluster), homes);
+      },
+      settings,
+    );
+  }
 }

@@ -142,7 +142,7 @@ function startPending(
   let spare = spareReplicas(draft) - ready.filter((it) => it.progress.kind === 'starting').length;
   // Unready replicas go first: they have nothing to lose, and the update may mend them.
   for (const state of Iterator.concat(
-    states.filter(isUnready),
+    inDataOrder(draft, states.filter(isUnready)),
     inDataOrder(draft, inTurn(draft, ready)),
   )) {
     const { key, progress } = state;

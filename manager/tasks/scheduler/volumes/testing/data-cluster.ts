@@ -86,6 +86,7 @@ export interface Settings {
   readonly moves: boolean;
   readonly force: number;
   readonly labels: Readonly<Record<string, string>>;
+  readonly containerLabels?: Readonly<Record<string, string>>;
   readonly restarts: boolean;
   readonly startsFirst?: boolean;
   /** Counts unless `startsFirst` is set. */
@@ -128,7 +129,10 @@ function specOf(name: string, settings: Settings): ServiceSpec {
       container: ContainerSpec.create({
         image: 'db',
         mounts,
-        labels: carried ? { [labelSettings.filesVolumes.name]: carried } : {},
+        labels: {
+          ...settings.containerLabels,
+          ...(carried ? { [labelSettings.filesVolumes.name]: carried } : {}),
+        },
       }),
       placement: Placement.create({ constraints, maxReplicas }),
       restart: RestartPolicy.create({ condition: restarts ? 2 : 0, delay: durationOfMs(stepMs) }),
