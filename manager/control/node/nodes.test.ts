@@ -5,6 +5,7 @@ import { msOfTimestamp } from '#model/base/time';
 import { oldestLevel } from '#model/levels/table';
 import {
   Annotations,
+  ClusterSpec,
   ContainerSpec,
   EngineDescription,
   GetNodeRequest,
@@ -271,6 +272,23 @@ describe('control: removing nodes', () => {
     await remove(fixture, 'w2');
     const cluster = fixture.store.view.cluster.all()[0];
     assert.deepEqual(Object.keys(cluster?.blacklistedCertificates ?? {}), ['w2']);
+  });
+
+  it('the swarm keeps logs for longer than a certificate lasts → the old entry stays', async () => {
+    const fixture = createFixture();
+    await addCluster(fixture.store);
+    await fixture.store.update((tx) => {
+      const cluster = must(tx.cluster.all()[0], 'it was added');
+      const labels = { 'shoal.log-retention': '100d' };
+      const annotations = Annotations.create({ ...cluster.spec?.annotations, labels });
+      tx.update('cluster', { ...cluster, spec: ClusterSpec.create({ annotations }) });
+    });
+    for (const id of ['w1', 'w2']) await addNode(fixture, id, WORKER, NodeStatusState.DOWN);
+    await remove(fixture, 'w1');
+    fixture.clock.advance(98 * 24 * 3600 * 1000);
+    await remove(fixture, 'w2');
+    const cluster = fixture.store.view.cluster.all()[0];
+    assert.deepEqual(Object.keys(cluster?.blacklistedCertificates ?? {}), ['w1', 'w2']);
   });
 });
 

@@ -11,6 +11,7 @@ import type { WriteTx } from '#manager/state/store/types';
 import { observedState } from '#model/base/task-state';
 import { msOfDuration, msOfTimestamp, timestampOfMs } from '#model/base/time';
 import { clusterName, defaultCertificateExpirySeconds } from '#model/cluster/defaults';
+import { logPolicyOf, retentionOf } from '#model/logging/log-policy';
 import {
   BlacklistedCertificate,
   type Cluster,
@@ -85,12 +86,16 @@ function refuseUnrecovered(tx: WriteTx, node: Node): void {
   );
 }
 
-/** Blocks the node's certificate. Also drops expired entries, so that the list stays short. */
+/**
+ * Blocks the node's certificate. Also drops expired entries, so that the list stays short. An entry
+ * stays as long as logs do, because a search and an erasure name the nodes that they cannot reach.
+ */
 function blacklist(tx: WriteTx, node: Node, nowMs: number): void {
   const cluster = tx.cluster.where('name', clusterName)[0];
   if (cluster === undefined) return;
+  const { keepMs } = retentionOf(logPolicyOf(cluster));
   const kept = Object.entries(cluster.blacklistedCertificates).filter(
-    ([, { expiry }]) => msOfTimestamp(expiry) > nowMs,
+    ([, entry]) => Math.max(msOfTimestamp(entry.expiry), entry.removedAtMs + keepMs) > nowMs,
   );
   const expiry = timestampOfMs(certificateExpiryMs(node, cluster, nowMs) + blacklistSlackMs);
   const [hostname, removedAtMs] = [node.description?.hostname ?? '', Math.floor(nowMs)];

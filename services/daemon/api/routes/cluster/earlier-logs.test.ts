@@ -113,6 +113,8 @@ test('an old time, a removed node, a node that is down or older → each is name
   assert.match(await text(recent), /not covered: node w9, which was removed/);
   const erased = await site.api.call('DELETE', '/shoal/v1/services/shop_web/logs');
   assert.match(erased.text, /"node w1","State":"erased".*"node w9","State":"removed"/);
+  const unknown = await site.api.call('DELETE', '/shoal/v1/services/only_on_w9/logs');
+  assert.match(unknown.text, /no such service.*; not asked: node w9, because it was removed/);
   await setWorker(NodeStatusState.DOWN);
   assert.match(
     await text(recent),

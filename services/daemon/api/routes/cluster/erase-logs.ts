@@ -58,21 +58,26 @@ function removedPlaces({ backend, clock }: RouteDeps): readonly Place[] {
 
 /** A mistyped name must not look like a success. */
 async function requireLogs(
-  { backend }: RouteDeps,
+  deps: RouteDeps,
   request: ApiRequest,
   nodes: readonly Node[],
   wanted: string,
 ): Promise<void> {
+  const { backend } = deps;
   const list = createListKeptLogsRequest({ serviceName: wanted, serviceIds: [wanted] });
-  const deps = { agentOf: (id: string) => backend.agentOf(id), visibleSinceMs: () => 0 };
-  const surveys = await survey(nodes, list, deps, request.signal);
+  const all = { agentOf: (id: string) => backend.agentOf(id), visibleSinceMs: () => 0 };
+  const surveys = await survey(nodes, list, all, request.signal);
   if (surveys.some(({ services, isAway }) => services.length > 0 || isAway)) return;
   const query = { sinceMs: 0, untilMs: 0, isWanted: () => true };
   for (const selector of backend.archive ? [{ Service: wanted }, { ServiceID: wanted }] : []) {
     const tasks = requireArchive(backend).loggedTasks(selector, query, request.signal);
     for await (const _ of tasks) return;
   }
-  throw new ShoalError('not_found', `no such service, and no node has logs of one: ${wanted}`);
+  const doubts = removedPlaces(deps).map(
+    ({ Name, Reason }) => `; not asked: ${Name}, because ${Reason}`,
+  );
+  const problem = `no such service, and no node has logs of one: ${wanted}`;
+  throw new ShoalError('not_found', problem + doubts.join(''));
 }
 
 async function eraseLogs(deps: RouteDeps, request: ApiRequest): Promise<ErasedLogsJson> {
