@@ -233,7 +233,7 @@ export function backupTests(): void {
     await ledger.exec('w2', 'touch', '/data/mistake');
     const time = (await status()).Volumes[0]?.LastBackup?.Time;
     await lab.mustShoal('m1', `backup restore db --yes --at ${time}`);
-    assert.doesNotMatch(await ledger.exec('w2', 'ls', '/data'), /mistake/);
+    assert.equal(await ledger.exec('w2', 'sh', '-c', 'test -e /data/mistake; echo $?'), '1\n');
     await ledger.assertWhole('w2', saved.rows);
     assert.match((await lab.volumeNames('w2')).join(), /db\.replaced-/);
   });
@@ -241,7 +241,6 @@ export function backupTests(): void {
   test('one file comes out of a backup, and another volume gets all of it', async () => {
     assert.match(await lab.mustShoal('m1', 'backup ls --files db'), / ledger\.db\n/);
     await lab.mustShoal('m1', `backup cp db:ledger.db ${outside}`);
-    assertHasRows(await mustRun('sqlite3', [join(outside, 'ledger.db'), checkQuery]), saved.rows);
     const containers = await ledger.containersOn('w2');
     await lab.mustShoal('w1', 'volume create staging');
     const folderOf = (name: string): string => lab.path('w1', 'data', 'volumes', name, '_data');
@@ -251,6 +250,8 @@ export function backupTests(): void {
     );
     await lab.mustShoal('m1', 'backup restore db --into staging --yes');
     const file = join(folderOf('staging'), 'ledger.db');
+    // The single file has no journal, so SQLite cannot check it if the backup fell into a commit.
+    await mustRun('cmp', [join(outside, 'ledger.db'), file]);
     assertHasRows(await mustRun('sqlite3', [file, checkQuery]), saved.rows);
     const aside = (await lab.volumeNames('w1')).find((one) => one.startsWith('staging.replaced-'));
     assert.deepEqual(readdirSync(folderOf(aside ?? '')), ['own']);
