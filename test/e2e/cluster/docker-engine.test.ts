@@ -3,7 +3,7 @@
  * managers do not wait for it to report network tables.
  */
 import assert from 'node:assert/strict';
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { idOf, joinSwarm } from '../membership/swarm.ts';
@@ -11,8 +11,6 @@ import { Lab } from '../support/lab.ts';
 import { waitFor } from '../support/wait.ts';
 
 const deadlineMs = 60_000;
-const isThere = spawnSync('dockerd', ['--version']).error === undefined;
-const skip = isThere ? false : 'dockerd is not installed (Debian: docker.io)';
 const lab = new Lab();
 const docker = (...args: readonly string[]): Promise<string> => lab.mustDocker('m1', ...args);
 
@@ -23,7 +21,8 @@ async function replaceByEngine(host: string): Promise<void> {
   await docker('node', 'rm', '--force', id);
   await lab.lab('power-off', host);
   rmSync(lab.path(host, 'data'), { recursive: true });
-  lab.environment.SHOALD = 'dockerd --userland-proxy=false --storage-driver=overlay2';
+  const dockerd = await lab.fetchEngine();
+  lab.environment.SHOALD = `${dockerd} --userland-proxy=false --storage-driver=overlay2`;
   lab.environment.SHOALD_ARGS = '--pidfile=/run/docker.pid';
   await lab.lab('power-on', host);
   delete lab.environment.SHOALD;
@@ -75,6 +74,14 @@ async function checkLogOptions(host: string): Promise<void> {
   assert.match(await logs('--raw', '--since', time, 'talk'), new RegExp(`^tick ${tick}\\b`));
 }
 
+/** The Engine cannot search, so the manager does. */
+async function checkSearch(host: string): Promise<void> {
+  const search = ['--raw', '--since', '3d', '-E', '--grep', '^tick 2$', '-C', '1', 'talk'];
+  const { code, stdout, stderr } = await lab.shoal(host, 'service', 'logs', ...search);
+  assert.deepEqual({ code, stdout }, { code: 0, stdout: 'tick 1\ntick 2\ntick 3\n' }, stderr);
+  assert.match(stderr, /not covered: .*\bw2\b/);
+}
+
 /** Follows at w1 while a task is added and w1 becomes the leader, until the service is removed. */
 async function checkFollowing(signal: AbortSignal): Promise<void> {
   const args = ['-H', `unix://${lab.socket('w1')}`, 'service', 'logs', '--follow', 'talk'];
@@ -102,7 +109,7 @@ async function checkFollowing(signal: AbortSignal): Promise<void> {
   assertComplete(ticksOf(output));
 }
 
-describe('a Docker Engine as a worker', { skip }, () => {
+describe('a Docker Engine as a worker', () => {
   before(async () => {
     await lab.up('--managers', '1', '--workers', '2');
     await replaceByEngine('w2');
@@ -209,7 +216,10 @@ describe('a Docker Engine as a worker', { skip }, () => {
     await docker('node', 'promote', 'w1');
     await createCounter();
     await waitFor('w1 is a manager', deadlineMs, async () => (await lab.leader('w1')) === 'm1');
-    for (const host of ['m1', 'w1']) await checkLogOptions(host);
+    for (const host of ['m1', 'w1']) {
+      await checkLogOptions(host);
+      await checkSearch(host);
+    }
     await checkFollowing(t.signal);
   });
 });

@@ -37,6 +37,7 @@ const longFiles = [
   'cluster/chaos',
   'cluster/churn',
   'cluster/docker-client',
+  'cluster/docker-engine',
   'cluster/git',
   'cluster/login',
   'cluster/primary',

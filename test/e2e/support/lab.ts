@@ -54,6 +54,14 @@ export class Lab {
     await mustRun('bash', ['-euc', `${sources}; build_if_stale`, root], { timeoutMs: buildMs });
   }
 
+  /** Fetches the distribution's Docker Engine once, and returns the path of `dockerd`. */
+  async fetchEngine(): Promise<string> {
+    const sources = 'ROOT=$0; for file in packages lab/engine; do . "$ROOT/infra/$file.sh"; done';
+    const script = `${sources}; engine_fetch >&2; engine_folder`;
+    const folder = await mustRun('bash', ['-euc', script, root], { timeoutMs: buildMs });
+    return join(folder.trim(), 'usr', 'sbin', 'dockerd');
+  }
+
   lab(...args: readonly string[]): Promise<string> {
     return mustRun(labScript, args, { env: this.environment });
   }
