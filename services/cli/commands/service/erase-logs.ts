@@ -8,6 +8,7 @@ import { requireConsent } from '../../terminal/consent.ts';
 
 const stateTexts = {
   erased: 'erased',
+  empty: 'nothing to erase',
   pending: 'not erased yet',
   kept: 'not erased',
   removed: 'not reached',

@@ -62,7 +62,10 @@ export function missingUntilMs(facts: CoverageFacts, nodeId: string, serviceId: 
   return Math.max(keptMs, found.upgradedAtMs, ...gaps.map(({ untilMs }) => untilMs));
 }
 
-/** The latest gap of each service and reason, with all nodes that have one. */
+/**
+ * The latest gap of each service and reason, with all nodes that have one. Erasures keep their own
+ * times, because a later one would claim that lines are gone which are not.
+ */
 function gapsOf(
   surveys: readonly NodeSurvey[],
   fromMs: number,
@@ -74,7 +77,9 @@ function gapsOf(
         .map((gap) => ({ ...gap, service: name || id, host: hostnameOf(node) })),
     ),
   );
-  const groups = Map.groupBy(all, ({ service, reason }) => `${service} ${reason}`);
+  const groups = Map.groupBy(all, ({ service, reason, untilMs }) =>
+    [service, reason, reason === LogGapReason.GAP_ERASED ? timeText(untilMs) : ''].join(),
+  );
   return [...groups.values()].flatMap((group) => {
     const hosts = [...new Set(group.map(({ host }) => host))].sort().join(', ');
     const time = timeText(Math.max(...group.map(({ untilMs }) => untilMs)));
@@ -102,7 +107,7 @@ function lostTexts(
     texts.push(`the time before the upgrade of ${timeText(upgradedMs)}, ${rest}`);
   }
   for (const { hostname, removedAtMs } of removedNodes(cluster, fromMs)) {
-    texts.push(`node ${hostname}, which was removed with its logs at ${timeText(removedAtMs)}`);
+    texts.push(`node ${hostname}, which was removed from the swarm at ${timeText(removedAtMs)}`);
   }
   return texts;
 }

@@ -120,6 +120,8 @@ test('an old time, a removed node, a node that is down or older → each is name
     await text(recent),
     /nothing found in stack: shop; not covered: node w1, which is down/,
   );
+  const typo = await site.api.call('DELETE', '/shoal/v1/services/typo/logs');
+  assert.match(typo.text, /"node m1","State":"empty".*"node w1","State":"pending"/);
 });
 
 test('a listed task of a removed node, or no archive for all tasks → the read is complete', async (t) => {

@@ -56,22 +56,25 @@ function removedPlaces({ backend, clock }: RouteDeps): readonly Place[] {
   }));
 }
 
-/** A mistyped name must not look like a success. */
+/** A mistyped name must not look like a success. Returns the nodes that have no logs of it. */
 async function requireLogs(
   deps: RouteDeps,
   request: ApiRequest,
   nodes: readonly Node[],
   wanted: string,
-): Promise<void> {
+): Promise<readonly Node[]> {
   const { backend } = deps;
   const list = createListKeptLogsRequest({ serviceName: wanted, serviceIds: [wanted] });
   const all = { agentOf: (id: string) => backend.agentOf(id), visibleSinceMs: () => 0 };
   const surveys = await survey(nodes, list, all, request.signal);
-  if (surveys.some(({ services, isAway }) => services.length > 0 || isAway)) return;
+  const empty = surveys
+    .filter(({ services, isAway }) => services.length === 0 && !isAway)
+    .map(({ node }) => node);
+  if (empty.length < surveys.length) return empty;
   const query = { sinceMs: 0, untilMs: 0, isWanted: () => true };
   for (const selector of backend.archive ? [{ Service: wanted }, { ServiceID: wanted }] : []) {
     const tasks = requireArchive(backend).loggedTasks(selector, query, request.signal);
-    for await (const _ of tasks) return;
+    for await (const _ of tasks) return empty;
   }
   const doubts = removedPlaces(deps).map(
     ({ Name, Reason }) => `; not asked: ${Name}, because ${Reason}`,
@@ -88,13 +91,17 @@ async function eraseLogs(deps: RouteDeps, request: ApiRequest): Promise<ErasedLo
   // The name of a removed service may be the beginning of another one's id.
   const existing = [found?.id, found?.spec?.annotations?.name].includes(wanted) ? found : undefined;
   const nodes = (await listNodes(control, request)).filter(({ description }) => description);
-  if (existing === undefined) await requireLogs(deps, request, nodes, wanted);
+  const empty = new Set(existing ? [] : await requireLogs(deps, request, nodes, wanted));
   const service = existing?.spec?.annotations?.name ?? wanted;
   const added = await control
     .addLogErasure({ service }, callOptions(request))
     .catch(olderLeader('that cannot erase logs'));
   const erasure = must(added.erasure, 'the leader returns what it has stored');
-  const onNodes = await mapInBatches(nodes, (node) => eraseOnNode(deps, node, erasure));
+  const onNodes = await mapInBatches(nodes, async (node): Promise<Place> => {
+    const place = await eraseOnNode(deps, node, erasure);
+    if (place.State !== 'erased' || !empty.has(node)) return place;
+    return { ...place, State: 'empty', Reason: 'it has no logs of a service of that name' };
+  });
   const places = [...onNodes, ...removedPlaces(deps)];
   if (backend.archive === undefined) return { Service: service, Places: places };
   const inArchive = await attempt('NATS', 'kept', async () => {
