@@ -176,8 +176,8 @@ function bytesOf(volumes: readonly Pick<RebuildVolume, 'backup'>[]): number {
 /** Why the node cannot run all of the tasks. Counts those in it that it can. */
 function lackOf(info: NodeInfo, tasks: readonly Task[]): string | undefined {
   for (const task of tasks) {
-    const lack = new Pipeline(task).awaited(info, task);
-    if (lack !== undefined) return lack.replace(/^which /, 'it ');
+    const lack = new Pipeline(task).objection(info, task);
+    if (lack !== undefined) return lack;
     info.set({ ...task, nodeId: info.id });
   }
   return undefined;

@@ -8,6 +8,7 @@ import type { Filter } from '#manager/tasks/scheduler/filters/filter';
 import { aliveFilter } from '#manager/tasks/scheduler/filters/ready';
 import { hostPortsOf, type NodeInfo } from '#manager/tasks/scheduler/node-info';
 import { type FilterName, filterMakers } from '#manager/tasks/scheduler/pipeline';
+import { awaitedVolume } from '#manager/tasks/scheduler/volumes/volume-plan';
 import { stackLabel } from '#model/access/roles';
 import {
   actualValue,
@@ -24,6 +25,7 @@ import { isRebooting } from '#model/node/reboot';
 import { hasPrimaryCheck } from '#model/probes/primary';
 import { runtimeOf } from '#model/service/runtimes';
 import { hostAdvice } from '#model/userns/obstacles';
+import { hasLocalData } from '#model/volumes/folders';
 import { nodeBoundSources } from '#model/volumes/node-bound';
 import { Annotations, type Node, NodeSpec, Placement, type Task, TaskSpec } from '#proto/gen/swarm';
 import { type Hint, hint, nodeName, type Scope, updateHint } from './finding.ts';
@@ -211,6 +213,20 @@ function maxReplicas(scope: Scope, task: Task): Words[] {
   // Volumes would tie two members of a database to one machine for good.
   const isMember = hasPrimaryCheck(task.spec) || nodeBoundSources(task.spec).length > 0;
   const raise = hint('If more replicas may fail with one machine, raise --replicas-max-per-node');
+  const share = updateHint(
+    scope,
+    'Let replicas share a node until each is back at its data, then set the limit back',
+    ...['--replicas-max-per-node', String(max + 1)],
+  );
+  // As when replicas have swapped nodes before their mount came back.
+  const isTakenByReplicaWithoutData = (info: NodeInfo): boolean =>
+    awaitedVolume(task) !== undefined &&
+    [...info.tasks()].some(
+      (other) =>
+        other.serviceId === task.serviceId &&
+        other.slot !== task.slot &&
+        !hasLocalData(other, scope.service.spec),
+    );
   return [
     {
       reason: `allows ${max} ${max === 1 ? 'replica' : 'replicas'} per node`,
@@ -218,14 +234,15 @@ function maxReplicas(scope: Scope, task: Task): Words[] {
       nearness: (info) => Number(runsPredecessor(info, task)),
       hints: (info) => [
         ...(runsPredecessor(info, task) ? [stopFirstHint(scope)] : []),
-        ...(isMember ? [] : [raise]),
+        ...(isTakenByReplicaWithoutData(info) ? [share] : isMember ? [] : [raise]),
       ],
     },
   ];
 }
 
 /** In a start-first update, the old task keeps what the new one waits for. */
-function runsPredecessor(info: NodeInfo, { serviceId, slot }: Task): boolean {
+function runsPredecessor(info: NodeInfo, { serviceId, slot, replacement }: Task): boolean {
+  if (replacement !== undefined) return false;
   return [...info.tasks()].some((other) => other.serviceId === serviceId && other.slot === slot);
 }
 

@@ -26,6 +26,7 @@ import {
   Resources,
   Service,
   Task,
+  TaskReplacement,
   TaskSpec,
   TaskState,
   TaskStatus,
@@ -42,6 +43,8 @@ interface Wants {
   readonly port?: number;
   readonly constraints?: readonly string[];
   readonly maxReplicas?: number;
+  /** The task that a stop-first update replaces with this one. */
+  readonly oldTaskId?: string;
 }
 
 /** A node with 2 CPUs and 4 GiB, which may run one task. */
@@ -54,7 +57,7 @@ interface Host {
 }
 
 function taskOf(serviceId: string, nodeId: string, wants: Wants): Task {
-  const { gib = 0, cpus = 0, port = 0, constraints = [], maxReplicas = 0 } = wants;
+  const { gib = 0, cpus = 0, port = 0, constraints = [], maxReplicas = 0, oldTaskId } = wants;
   const reservations = Resources.create({ memoryBytes: gib * GiB, nanoCpus: cpus * 1e9 });
   const ports = [
     PortConfig.create({ publishedPort: port, publishMode: PortConfigPublishMode.HOST }),
@@ -68,6 +71,7 @@ function taskOf(serviceId: string, nodeId: string, wants: Wants): Task {
     desiredState: TaskState.RUNNING,
     status: TaskStatus.create({ state: nodeId === '' ? TaskState.PENDING : TaskState.RUNNING }),
     endpoint: Endpoint.create({ ports }),
+    replacement: oldTaskId === undefined ? undefined : TaskReplacement.create({ oldTaskId }),
     spec: TaskSpec.create({
       resources: ResourceRequirements.create({ reservations }),
       placement: Placement.create({ constraints, maxReplicas }),
@@ -185,6 +189,12 @@ test('placement: the task that it replaces has the port → stop-first, if anoth
   const [ofOne] = await explain([host], { port: 80 });
   assert.deepEqual(commandsOf(ofOne), [addNode]);
   assert.match(ofOne.hints?.[0]?.text ?? '', /may be down during each update.* stop-first$/);
+});
+
+test('placement: the update is stop-first already → does not propose that order', async () => {
+  const host = { owner: 'web', runs: { maxReplicas: 1 } };
+  const [diagnosis] = await explain([host, host], { maxReplicas: 1, oldTaskId: 'task-n0' });
+  assert.deepEqual(commandsOf(diagnosis), [addNode]);
 });
 
 test('placement: a third replica has lost its node → no command changes the two that run', async () => {

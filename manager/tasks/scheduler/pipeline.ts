@@ -115,6 +115,13 @@ export class Pipeline {
     return filter.awaited?.(lacking, info, task) ?? general;
   }
 
+  /** The same reason as a sentence about the node. */
+  objection(info: NodeInfo, task: Task): string | undefined {
+    return this.awaited(info, task)
+      ?.replace(/^which /, 'it ')
+      .replace(/^where (.*)/, '$1 there');
+  }
+
   /** The filters that have refused most nodes come first. */
   explain(): Reason {
     const reasons = this.#filters

@@ -1,26 +1,6 @@
 import assert from 'node:assert/strict';
-import { NodeSpecAvailability, TaskStatus, UpdateConfig } from '#proto/gen/swarm';
-import type { DataCluster } from '../../scheduler/volumes/testing/data-cluster.ts';
-import { story } from '../../scheduler/volumes/testing/stories.ts';
-
-/** The nodes of the slots. A slot whose new task waits has two tasks. */
-async function placesOf(cluster: DataCluster): Promise<string> {
-  await cluster.run(60);
-  const tasks = cluster.wanted().toSorted((a, b) => a.slot - b.slot);
-  return tasks.map(({ nodeId }) => nodeId || '-').join('');
-}
-
-/** Takes the mounts away, and empties these nodes one after the other. */
-async function wander(cluster: DataCluster, nodeIds: readonly string[]): Promise<string> {
-  await cluster.deploy({ sources: [], constraints: [] });
-  await cluster.run(60);
-  for (const id of nodeIds) {
-    await cluster.changeNode(id, { availability: NodeSpecAvailability.DRAIN });
-    await cluster.run(60);
-    await cluster.changeNode(id, { availability: NodeSpecAvailability.ACTIVE });
-  }
-  return placesOf(cluster);
-}
+import { TaskStatus, UpdateConfig } from '#proto/gen/swarm';
+import { placesOf, story, wander } from '../../scheduler/volumes/testing/stories.ts';
 
 const remedies = {
   'they may share a node': { maxReplicas: 2 },

@@ -348,8 +348,8 @@ function objectionInPlace(node: Node): string | undefined {
 /** Why the node cannot run all of the tasks, apart from being paused or drained. Counts them in it. */
 function lackOf(info: NodeInfo, tasks: readonly Task[]): string | undefined {
   for (const task of tasks) {
-    const lack = new Pipeline(task, { mayStay: true }).awaited(info, task);
-    if (lack !== undefined) return lack.replace(/^which /, 'it ');
+    const lack = new Pipeline(task, { mayStay: true }).objection(info, task);
+    if (lack !== undefined) return lack;
     place(info, task);
   }
   return undefined;

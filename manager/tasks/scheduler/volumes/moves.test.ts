@@ -104,7 +104,7 @@ const refusals: readonly (readonly [Partial<Settings>, RegExp])[] = [
   [{ replicas: 3 }, /cannot go to node b: it has another volume db/],
   [
     { replicas: 3, maxReplicas: 1, sources: ['db{{.Task.Slot}}'] },
-    /cannot go to node b: .*replica/,
+    /cannot go to node b: it has as many replicas/,
   ],
 ];
 

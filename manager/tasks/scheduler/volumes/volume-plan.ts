@@ -197,8 +197,9 @@ function wait(task: Task, { info, name }: Found, obstacle: string, homes: Homes)
   const hostname = hostnameOf(info.node);
   const isUp = info.node.status?.state === NodeStatusState.READY;
   const command = `shoal volume move ${name} --from ${hostname}`;
-  const move = isUp && isDrained(info.node) ? `to move it, run "${command}"; ` : '';
-  const withData = isFolder(name) ? `${withCopy(name, hostname)}; ` : move;
+  const explain = `"shoal service explain ${task.serviceAnnotations?.name}" says how to keep it; `;
+  const keep = isDrained(info.node) ? `to move it, run "${command}"; ` : explain;
+  const withData = isFolder(name) ? `${withCopy(name, hostname)}; ` : isUp ? keep : '';
   const spec = ServiceSpec.create({ annotations: task.serviceAnnotations, task: task.spec });
   const recovery =
     !isUp && recoveryPolicyOf(spec) ? '"shoal status" says when it is recovered by itself; ' : '';

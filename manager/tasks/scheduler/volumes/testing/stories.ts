@@ -33,3 +33,22 @@ export async function outcome(cluster: DataCluster, name = 'db'): Promise<string
   });
   return lines.sort().join('\n');
 }
+
+/** The nodes of the slots. A slot whose new task waits has two tasks. */
+export async function placesOf(cluster: DataCluster): Promise<string> {
+  await cluster.run(60);
+  const tasks = cluster.wanted().toSorted((a, b) => a.slot - b.slot);
+  return tasks.map(({ nodeId }) => nodeId || '-').join('');
+}
+
+/** Takes the mounts away, and empties these nodes one after the other. */
+export async function wander(cluster: DataCluster, nodeIds: readonly string[]): Promise<string> {
+  await cluster.deploy({ sources: [], constraints: [] });
+  await cluster.run(60);
+  for (const id of nodeIds) {
+    await cluster.changeNode(id, { availability: DRAIN });
+    await cluster.run(60);
+    await cluster.changeNode(id, { availability: ACTIVE });
+  }
+  return placesOf(cluster);
+}
