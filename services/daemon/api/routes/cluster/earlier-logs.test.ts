@@ -175,6 +175,7 @@ test('NATS → fills what nodes lack, without a line twice; an erasure empties b
     /"node w1","State":"pending".*"NATS","State":"erased"/,
   );
   assert.deepEqual(server.messages('logs'), []);
+  assert.match((await erase('mistyped')).text, /"NATS","State":"empty"/);
   node.history.setPolicy({
     retention: '',
     erasures: store.view.cluster.all()[0]?.logErasures ?? [],

@@ -16,14 +16,15 @@ import { resolveService } from './resolve.ts';
 
 type Place = ErasedLogsJson['Places'][number];
 
+/** `erase` returns whether the name is known to the swarm or to that place. */
 async function attempt(
   Name: string,
   failure: Place['State'],
-  erase: () => Promise<unknown>,
+  erase: () => Promise<boolean>,
 ): Promise<Place> {
   try {
-    await erase();
-    return { Name, State: 'erased', Reason: '' };
+    if (await erase()) return { Name, State: 'erased', Reason: '' };
+    return { Name, State: 'empty', Reason: 'it has no logs of a service of that name' };
   } catch (error) {
     if (!isShoalError(error)) throw error;
     const Reason =
@@ -36,6 +37,7 @@ async function eraseOnNode(
   { backend }: RouteDeps,
   node: Node,
   erasure: LogErasure,
+  isKnown: boolean,
 ): Promise<Place> {
   const Name = `node ${hostnameOf(node)}`;
   const why = whyNoHistory(node);
@@ -44,7 +46,10 @@ async function eraseOnNode(
     return { Name, State: 'pending', Reason: 'it is down' };
   }
   const options = { deadlineMs: eraseDeadlineMs };
-  return attempt(Name, 'pending', () => backend.agentOf(node.id).eraseLogs(erasure, options));
+  return attempt(Name, 'pending', async () => {
+    await backend.agentOf(node.id).eraseLogs(erasure, options);
+    return isKnown;
+  });
 }
 
 function removedPlaces({ backend, clock }: RouteDeps): readonly Place[] {
@@ -54,6 +59,18 @@ function removedPlaces({ backend, clock }: RouteDeps): readonly Place[] {
     State: 'removed',
     Reason: 'it was removed, and keeps its logs unless it has left the swarm itself',
   }));
+}
+
+async function isArchived(
+  { backend }: RouteDeps,
+  { signal }: ApiRequest,
+  wanted: string,
+): Promise<boolean> {
+  const query = { sinceMs: 0, untilMs: 0, isWanted: () => true };
+  for (const selector of backend.archive ? [{ Service: wanted }, { ServiceID: wanted }] : []) {
+    for await (const _ of requireArchive(backend).loggedTasks(selector, query, signal)) return true;
+  }
+  return false;
 }
 
 /** A mistyped name must not look like a success. Returns the nodes that have no logs of it. */
@@ -70,12 +87,7 @@ async function requireLogs(
   const empty = surveys
     .filter(({ services, isAway }) => services.length === 0 && !isAway)
     .map(({ node }) => node);
-  if (empty.length < surveys.length) return empty;
-  const query = { sinceMs: 0, untilMs: 0, isWanted: () => true };
-  for (const selector of backend.archive ? [{ Service: wanted }, { ServiceID: wanted }] : []) {
-    const tasks = requireArchive(backend).loggedTasks(selector, query, request.signal);
-    for await (const _ of tasks) return empty;
-  }
+  if (empty.length < surveys.length || (await isArchived(deps, request, wanted))) return empty;
   const doubts = removedPlaces(deps).map(
     ({ Name, Reason }) => `; not asked: ${Name}, because ${Reason}`,
   );
@@ -97,17 +109,17 @@ async function eraseLogs(deps: RouteDeps, request: ApiRequest): Promise<ErasedLo
     .addLogErasure({ service }, callOptions(request))
     .catch(olderLeader('that cannot erase logs'));
   const erasure = must(added.erasure, 'the leader returns what it has stored');
-  const onNodes = await mapInBatches(nodes, async (node): Promise<Place> => {
-    const place = await eraseOnNode(deps, node, erasure);
-    if (place.State !== 'erased' || !empty.has(node)) return place;
-    return { ...place, State: 'empty', Reason: 'it has no logs of a service of that name' };
-  });
+  const onNodes = await mapInBatches(nodes, (node) =>
+    eraseOnNode(deps, node, erasure, !empty.has(node)),
+  );
   const places = [...onNodes, ...removedPlaces(deps)];
   if (backend.archive === undefined) return { Service: service, Places: places };
   const inArchive = await attempt('NATS', 'kept', async () => {
+    const isKnown = existing !== undefined || (await isArchived(deps, request, wanted));
     const archive = requireArchive(backend);
     await archive.eraseLogs({ Service: service });
     await archive.eraseLogs({ ServiceID: service });
+    return isKnown;
   });
   return { Service: service, Places: [...places, inArchive] };
 }
