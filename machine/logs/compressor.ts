@@ -14,8 +14,8 @@ interface Job {
 }
 
 export class Compressor {
-  /** Called after each file. */
-  onCompressed: () => void = () => undefined;
+  /** Called after each file, with its new size. */
+  onCompressed: (bytes: number) => void = () => undefined;
   readonly #logger: Logger;
   readonly #turns = new Limiter(1);
   /** By folder. */
@@ -69,7 +69,7 @@ export class Compressor {
         if (await isOpen(number)) await compressSegment(folder, number, writer, signal);
       };
       await this.#turns.run(compress, signal);
-      this.onCompressed();
+      this.onCompressed((await describeSegment(folder, number))?.bytes ?? 0);
     }
   }
 }

@@ -222,11 +222,14 @@ test('a noisy service → stays within the share, and takes no line of a quiet o
   await node.shelveAll();
   await node.start('n', 'noisy');
   for (let round = 0; round < 8; round++) await node.write('n', noise(500));
-  await node.until(async () => {
+  const usedBytes = async (): Promise<number> => {
     const logs = (await filesOf(node)).filter((path) => !path.includes('/raw/'));
     const sizes = await Promise.all(logs.map((path) => stat(path, { throwIfNoEntry: false })));
-    return sum(sizes.map((found) => found?.size ?? 0)) <= megabyte;
-  }, 600_000);
+    return sum(sizes.map((found) => found?.size ?? 0));
+  };
+  // No time passes and the free space stays the same, as when a backlog of raw output is copied.
+  await node.until(async () => (await usedBytes()) <= 1.25 * megabyte, 0);
+  await node.until(async () => (await usedBytes()) <= megabyte, 600_000);
   assert.equal((await node.read(['quiet'])).length, 100);
   assert.ok((await node.read(['noisy'])).length > 500);
   assert.deepEqual(await reasonsOf(node, 'quiet'), []);

@@ -40,7 +40,7 @@ import { sweep } from './sweep.ts';
 
 /** How often the free space is read, which takes one system call. */
 const lookPeriodMs = 10_000;
-/** The files are measured when the disk has taken `sweepStepBytes`, and otherwise this often. */
+/** The files are measured when they or the disk have taken `sweepStepBytes`, and otherwise this often. */
 const sweepPeriodMs = 3_600_000;
 /** Lines expire only by a time that the clock has shown for this long, in case it is wrong. */
 const trustedAfterMs = 10 * 60_000;
@@ -97,7 +97,11 @@ export class NodeLogHistory implements LogHistory {
     this.#folder = logs.folder(historyName);
     this.#services = new ServiceLogs(this.#folder, deps);
     this.#loop = new ReconcileLoop({ clock, log, timing: 'rough', round: () => this.#round() });
-    logs.compressor.onCompressed = () => this.#loop.wake();
+    // The free space does not show this growth while raw output or other files are removed.
+    logs.compressor.onCompressed = (bytes) => {
+      this.#grownBytes += bytes;
+      this.#loop.wake();
+    };
     logs.onSkipped = (owner) => {
       this.#services.shelfOf(owner.serviceId, owner).noteGap(LogGapReason.GAP_SPEED, clock.now());
     };
