@@ -9,13 +9,14 @@ import { compareNatural } from '#lib/text/natural';
 const releases = {
   6: '0.6.0',
   7: '0.7.0',
+  8: '0.8.0',
 } as const;
 
 type Level = keyof typeof releases;
 
 /** The level of the previous release. Managers refuse a shoald below it. */
 export const oldestLevel: Level = 6;
-export const ownLevel: Level = 7;
+export const ownLevel: Level = 8;
 
 export const oldestRelease: string = releases[oldestLevel];
 
