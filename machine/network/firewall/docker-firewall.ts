@@ -124,7 +124,8 @@ export class DockerFirewall {
     await changeTable(iptables, 'filter', lines, runCommand);
     if (lines.length > 0) log.info("containers pass Docker's firewall", { ...iptables });
     if (iptables.family === 'ip' && filter.chains.includes(ingressChain)) {
-      // An Engine does not delete the flows of a port that returns to its mesh.
+      // Such an Engine does not delete the flows of a port that returns to its mesh. From 29.10 on,
+      // an Engine lacks the chain and deletes them itself, as for any port that it publishes.
       const { ports, targets } = dockerMesh(await readTable(iptables, 'nat', runCommand));
       await this.#flows.follow(ports, targets);
     }

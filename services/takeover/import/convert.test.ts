@@ -130,6 +130,18 @@ test('check: a Windows node → named; an address in the default gateway range �
   );
 });
 
+test('check: an Engine that is newer than the tested ones → named, and no obstacle', () => {
+  const nodes = ['20.10.24+dfsg1', '28.5.9', '28.10.0', '29.10.2', 'dev'].map((engineVersion) => {
+    const engine = gen.EngineDescription.create({ engineVersion });
+    return node(engineVersion, { description: gen.NodeDescription.create({ engine }) });
+  });
+  assertTold(
+    { nodes },
+    /^differs node 28.10.0: It runs Docker Engine 28.10, .* only up to 28.5/,
+    /^differs node 29.10.2: It runs Docker Engine 29.10, /,
+  );
+});
+
 test('check: a service with a volume of a plugin → blocks only if no node has that', () => {
   const volumeOptions = gen.MountVolumeOptions.create({
     driverConfig: Driver.create({ name: 'rexray' }),

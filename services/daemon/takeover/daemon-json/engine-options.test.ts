@@ -59,6 +59,19 @@ test('Engine settings: a protection is not taken over → a move opens access', 
   );
 });
 
+test("Engine settings: the operator's AppArmor profile, by key or flag → a move opens access", async (context) => {
+  for (const isFlag of [false, true]) {
+    const { run, translate, configFile } = await machine(context);
+    if (!isFlag) await writeFile(configFile, JSON.stringify({ 'apparmor-profile': '/etc/own' }));
+    await run(7, isFlag ? '--apparmor-profile /etc/own' : '-H fd://');
+    const { findings } = await translate();
+    assert.deepEqual(
+      findings.map(({ Text, Harm }) => [Text.includes('apparmor-profile'), Harm]),
+      [[true, 'access']],
+    );
+  }
+});
+
 test('Engine settings: Docker from the snap → a warning against its removal', async (context) => {
   const { translate } = await machine(context);
   const { findings } = await translate({ DockerRootDir: '/var/snap/docker/common/var-lib-docker' });

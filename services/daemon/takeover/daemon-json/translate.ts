@@ -76,8 +76,13 @@ function liveValuesOf({ Labels, RegistryConfig: registries }: OptionsInfo): Valu
 
 /** These confine containers, or limit who reaches them or the daemon. */
 const protections: readonly string[] = [
-  ...['authorization-plugins', 'selinux-enabled', 'seccomp-profile'],
-  ...['no-new-privileges', 'icc', 'ip'],
+  'apparmor-profile',
+  'authorization-plugins',
+  'icc',
+  'ip',
+  'no-new-privileges',
+  'seccomp-profile',
+  'selinux-enabled',
 ];
 
 function harmOfLeaving(key: string): Harm {

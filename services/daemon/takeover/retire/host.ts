@@ -19,8 +19,10 @@ export interface Host extends IptablesDeps {
   /** The path without symbolic links; undefined if nothing is there. */
   realPath(path: string): Promise<string | undefined>;
   isExecutable(path: string): Promise<boolean>;
-  /** Unmounts and removes the files of the network namespaces in the directory, if it exists. */
-  deleteNamespaces(directory: string): Promise<void>;
+  /** The paths of the files in the directory and below it; none if it does not exist. */
+  filesIn(directory: string): Promise<string[]>;
+  /** Unmounts and removes the file of a network namespace. */
+  deleteNamespace(path: string): Promise<void>;
   /** The header `Server` of the API at a socket; undefined if no program listens there. */
   serverAt(path: string): Promise<string | undefined>;
   /** Puts a symbolic link in the place of `path`, in one step. */

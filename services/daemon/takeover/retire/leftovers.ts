@@ -1,4 +1,5 @@
 /** Removes the namespaces, links and firewall rules that a stopped Docker Engine has left. */
+import { messageOf } from '#lib/errors';
 import { dockerBridges, userChain } from '#machine/network/firewall/docker-rules';
 import {
   allIptables,
@@ -17,6 +18,7 @@ import {
   planRemoval,
 } from './leftover-rules.ts';
 
+/** Since Engine 29.10, those of the overlays are in a subdirectory. */
 const namespaceDirectory = '/run/docker/netns';
 /** Containers reach the node at their addresses. Other bridges move with their networks. */
 const gatewayBridges: readonly string[] = ['docker0', 'docker_gwbridge'];
@@ -55,24 +57,67 @@ async function readLinks(host: Host): Promise<(HostLink & { addresses: readonly 
   }));
 }
 
-/** Returns notes for the operator. */
+/** Returns the notes of `remove`, or one that names what has stayed. */
+async function attempt(what: string, remove: () => Promise<string[]>): Promise<string[]> {
+  try {
+    return await remove();
+  } catch (error) {
+    const remedy = 'Remove that by hand, or reboot the node.';
+    return [`Shoal could not remove Docker's ${what}: ${messageOf(error)}. ${remedy}`];
+  }
+}
+
+/**
+ * Returns notes for the operator. It never fails: the Engine has stopped for good, and the other
+ * nodes and the swarm's port must follow.
+ */
 export async function removeLeftovers(host: Host): Promise<string[]> {
-  // The kernel deletes the tunnels and the containers' links with their namespaces.
-  await host.deleteNamespaces(namespaceDirectory);
+  const notes = [
+    // The kernel deletes the tunnels and the containers' links with their namespaces.
+    ...(await attempt(`namespaces in ${namespaceDirectory}`, () => removeNamespaces(host))),
+    ...(await attempt('links and rules of iptables', () => removeLinksAndRules(host))),
+    ...(await attempt('tables of nftables', () => removeNftTables(host))),
+  ];
+  return [...new Set(notes)];
+}
+
+async function removeNamespaces(host: Host): Promise<string[]> {
+  const notes: string[] = [];
+  for (const path of await host.filesIn(namespaceDirectory)) {
+    const remove = () => host.deleteNamespace(path).then(() => []);
+    notes.push(...(await attempt(`namespace ${path}`, remove)));
+  }
+  return notes;
+}
+
+async function removeLinksAndRules(host: Host): Promise<string[]> {
+  const notes: string[] = [];
   const links = await readLinks(host);
   const remaining = new Set(links.map(({ name }) => name));
   // Links go before rules, so that no bridge is ever without the rules that protect it.
   for (const name of leftoverLinks(links)) {
-    await mustRun(host, 'ip', 'link', 'delete', name);
-    remaining.delete(name);
+    const remove = async (): Promise<string[]> => {
+      await mustRun(host, 'ip', 'link', 'delete', name);
+      remaining.delete(name);
+      return [];
+    };
+    notes.push(...(await attempt(`link ${name}`, remove)));
   }
+  for (const iptables of allIptables) {
+    const remove = () => removeRules(iptables, remaining, host);
+    notes.push(...(await attempt('rules of iptables', remove)));
+  }
+  return notes;
+}
+
+async function removeNftTables(host: Host): Promise<string[]> {
   const notes: string[] = [];
-  for (const iptables of allIptables) notes.push(...(await removeRules(iptables, remaining, host)));
   const listing = await mustRun(host, 'nft', 'list', 'tables');
   for (const [, family = '', name = ''] of listing.matchAll(nftTable)) {
-    await mustRun(host, 'nft', 'delete', 'table', family, name);
+    const remove = () => mustRun(host, 'nft', 'delete', 'table', family, name).then(() => []);
+    notes.push(...(await attempt(`table ${family} ${name}`, remove)));
   }
-  return [...new Set(notes)];
+  return notes;
 }
 
 async function removeRules(

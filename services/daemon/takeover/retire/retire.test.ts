@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { mkdir, mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { parseTable } from '#machine/network/firewall/iptables';
@@ -6,6 +9,7 @@ import type { EngineProcess, Host } from './host.ts';
 import { encryptedTunnels, firewallNotes, leftoverLinks, planRemoval } from './leftover-rules.ts';
 import { retire } from './retire.ts';
 import { endDeadlineMs } from './stop-engine.ts';
+import { systemHost } from './system-host.ts';
 
 const options = {
   dockerHost: 'unix:///var/run/docker.sock',
@@ -48,7 +52,11 @@ function machine(paths: readonly string[], dockerRoot = options.dockerRoot) {
     },
     realPath: async (path) => ([options.dockerRoot, ...paths].includes(path) ? path : undefined),
     isExecutable: async (path) => paths.includes(path),
-    deleteNamespaces: async (directory) => void changes.push(`empty ${directory}`),
+    filesIn: async (directory) => ['a1', 'overlay/b2'].map((name) => `${directory}/${name}`),
+    deleteNamespace: async (path) => {
+      changes.push(`unmount ${path}`);
+      if (`unmount ${path}` === state.failing) throw new Error('no');
+    },
     serverAt: async () => state.server,
     link: async (target, path) => void changes.push(`link ${path} to ${target}`),
     keepAddresses: async (addresses) => {
@@ -86,7 +94,8 @@ describe('retire', () => {
         (verb) => `systemctl ${verb} docker.socket docker.service`,
       ),
       'link /run/docker.sock to shoal/docker.sock',
-      'empty /run/docker/netns',
+      'unmount /run/docker/netns/a1',
+      'unmount /run/docker/netns/overlay/b2',
       'ip link delete docker0',
       'nft delete table ip docker-bridges',
     ]);
@@ -109,6 +118,21 @@ describe('retire', () => {
     await assert.rejects(run(), /systemctl stop docker.socket docker.service failed: no/);
     assert.match(changes.at(-1) ?? '', /^systemctl stop/);
   });
+
+  for (const [failing, what] of Object.entries({
+    'unmount /run/docker/netns/a1': 'namespace /run/docker/netns/a1',
+    'ip link delete': 'link docker0',
+    'nft delete': 'table ip docker-bridges',
+  })) {
+    test(`the ${what} cannot be removed → named in a note, and the others go`, async () => {
+      const sound = machine([]);
+      await sound.run();
+      const { changes, state, run } = machine([]);
+      state.failing = failing;
+      assert.match(await run(), new RegExp(`could not remove Docker's ${what}: .*no\\. Remove`));
+      assert.deepEqual(changes, sound.changes);
+    });
+  }
 
   test('interrupted, and repeated without the bridges → their addresses are kept and named', async () => {
     const { state, run } = machine(['/run/systemd/system']);
@@ -169,6 +193,16 @@ describe('retire', () => {
 });
 
 describe("Docker's leftovers", () => {
+  test('namespaces in a subdirectory, as in Engine 29.10 → their files are found', async () => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'shoal-netns-'));
+    const files = ['ingress_sbox', 'overlay/1-abcdef'].map((name) => join(folder.path, name));
+    await mkdir(join(folder.path, 'overlay'));
+    for (const file of files) await writeFile(file, '');
+    const host = systemHost(new FakeClock(), async () => []);
+    assert.deepEqual((await host.filesIn(folder.path)).sort(), files);
+    assert.deepEqual(await host.filesIn(join(folder.path, 'missing')), []);
+  });
+
   test("links → not Shoal's, not the operator's, and no bridge with an uplink", () => {
     const links = [
       'docker0 bridge',

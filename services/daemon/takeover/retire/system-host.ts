@@ -26,16 +26,20 @@ export function systemHost(clock: Clock, keepAddresses: Host['keepAddresses']): 
     realPath: (path) => unlessMissing(realpath(path)),
     isExecutable: async (path) =>
       (((await unlessMissing(stat(path)))?.mode ?? 0) & executableBits) !== 0,
-    deleteNamespaces: async (directory) => {
-      for (const name of (await unlessMissing(readdir(directory))) ?? [])
-        await deleteNamespace(join(directory, name));
-    },
+    filesIn,
+    deleteNamespace,
     link: async (target, path) => {
       await rm(`${path}~`, { force: true });
       await symlink(target, `${path}~`);
       await rename(`${path}~`, path);
     },
   };
+}
+
+async function filesIn(directory: string): Promise<string[]> {
+  const listing = readdir(directory, { recursive: true, withFileTypes: true });
+  const files = ((await unlessMissing(listing)) ?? []).filter((entry) => !entry.isDirectory());
+  return files.map(({ parentPath, name }) => join(parentPath, name));
 }
 
 async function engines(): Promise<EngineProcess[]> {
