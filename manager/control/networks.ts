@@ -5,13 +5,13 @@
 
 import { ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
+import { joinedCopy } from '#manager/model/stack-copies';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { isInUse } from '#manager/tasks/allocator/network/reconcile';
 import { taskName } from '#model/base/task-name';
 import { isWanted } from '#model/base/task-state';
 import { aboutField } from '#model/base/validate';
 import { validateNetworkSpec } from '#model/checks/network';
-import { joinedCopy } from '#model/copies/record';
 import { isPredefined, networkName, normalizeOptions } from '#model/network/network';
 import { Network, type NetworkSpec, type Task } from '#proto/gen/swarm';
 import { matchesAnnotations } from './filters.ts';

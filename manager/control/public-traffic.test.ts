@@ -8,7 +8,7 @@ import { publicTrafficOf } from '#model/network/public-traffic';
 import { NodeRole, NodeStatusState, TakeoverGroup, UpdateClusterRequest } from '#proto/gen/swarm';
 import { addCluster, context, createFixture, errorWith } from './testing/fixture.ts';
 
-/** A swarm that version 0.6.0 has made: m1 and w1 are private, and w2 is public. */
+/** A swarm that an earlier version has made: m1 and w1 are private, and w2 is public. */
 async function olderSwarm(w1: NodeInit = {}) {
   const asked: string[] = [];
   const answers: Record<string, string[] | ShoalError> = {};
@@ -30,7 +30,7 @@ async function olderSwarm(w1: NodeInit = {}) {
       ['w2', '203.0.113.3', {}],
       ['engine', '203.0.113.4', { level: 0, canEncrypt: false }],
     ] as const) {
-      const node = makeNode(id, { level: 7, canEncrypt: true, ...init });
+      const node = makeNode(id, { canEncrypt: true, ...init });
       tx.create('node', { ...node, status: node.status && { ...node.status, addr } });
     }
   });
@@ -80,8 +80,6 @@ test('public traffic: clear text is chosen → no check and no problem; the way 
 });
 
 for (const [situation, init, message] of [
-  ['is older', { level: 6 }, 'node w1 runs a version before 0.7.0: upgrade it'],
-  ['is an older manager', { level: 6, role: NodeRole.MANAGER }, 'upgrade or demote w1'],
   ['has no WireGuard', { canEncrypt: false }, 'node w1 has no WireGuard'],
   ['is down', { state: NodeStatusState.DOWN }, 'node w1 is down'],
 ] as const) {
@@ -94,7 +92,7 @@ for (const [situation, init, message] of [
 
 test('public traffic: a machine has joined again → its former entry is no obstacle', async () => {
   const { store, choose, traffic } = await olderSwarm({ state: NodeStatusState.DOWN });
-  const again = makeNode('w1', { level: 7, canEncrypt: true, addr: '10.0.0.2' });
+  const again = makeNode('w1', { canEncrypt: true, addr: '10.0.0.2' });
   await store.update((tx) => tx.create('node', { ...again, id: 'again' }));
   await choose('encrypted');
   assert.equal(traffic(), 'encrypted');
@@ -109,19 +107,6 @@ test('public traffic: a path is closed, or a node does not answer → refused, w
   const unknown = 'node w2 could not try WireGuard: no answer';
   await assert.rejects(choose('encrypted'), errorWith('failed_precondition', unknown));
   assert.equal(traffic(), 'undecided');
-});
-
-test('public traffic: a node of an encrypted swarm is downgraded → a problem names it', async () => {
-  const { store, choose, problems } = await olderSwarm();
-  await choose('encrypted');
-  await store.update((tx) => {
-    const node = must(tx.node.get('w1'), 'it was created');
-    tx.update('node', { ...node, description: makeNode('w1', { level: 6 }).description });
-  });
-  assert.deepEqual(
-    problems().map((one) => `${one?.kind} ${one?.objectName}`),
-    ['clear-text w1'],
-  );
 });
 
 test('public traffic: a path is closed in a takeover → no group begins to leave Docker', async () => {

@@ -2,7 +2,6 @@
 import { isShoalError, refusal, ShoalError } from '#lib/errors';
 import { isFormerEntry } from '#manager/nodes/membership/former-entry';
 import { listed } from '#manager/traffic/edge/publication';
-import { requireOfManagers } from '#model/checks/levels/managers';
 import { publicPathEnds, publicTrafficOf, whyCannotEncrypt } from '#model/network/public-traffic';
 import { wireguardPort } from '#model/network/tunnel-ports';
 import { hostnameOf, isDown } from '#model/node/basics';
@@ -60,7 +59,6 @@ export async function refuseCutPaths(
   if (publicTrafficOf(before) === 'encrypted' || publicTrafficOf(after) !== 'encrypted') return;
   const { view } = deps.store;
   const what = 'the swarm cannot encrypt its traffic on public addresses';
-  requireOfManagers(view, 'encryptedPaths', what);
   const nodes = view.node.all().filter((node) => !isFormerEntry(view, node));
   await tryPaths(deps, nodes, `${what}, and nothing was changed`);
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
-import { levelFor, ownLevel } from '#model/levels/table';
+import { ownLevel } from '#model/levels/table';
 import { chosenUserns } from '#model/userns/mode';
 import type { HostContainer } from '#proto/gen/shoal';
 import {
@@ -35,7 +35,6 @@ const refused = (message: string): ((error: unknown) => boolean) =>
   errorWith('failed_precondition', message);
 const runc = NodeRuntime.create({ name: 'runc', isDefault: true });
 const oldCrun = NodeRuntime.create({ name: 'crun', usernsProblem: 'crun is older than 1.28' });
-const oldLevel = levelFor('userNamespaces') - 1;
 const unfit = { capabilityAdd: ['SYS_NICE'] };
 
 function specOf(name: string, init: Partial<ContainerSpec> = {}): ServiceSpec {
@@ -105,15 +104,12 @@ class Swarm {
   }
 }
 
-test('userns: the label with a setting that cannot work, or an old manager → refused', async () => {
+test('userns: the label with a setting that cannot work → refused', async () => {
   const swarm = await Swarm.start();
   const labels = { 'shoal.userns': 'private' };
   await assert.rejects(swarm.create('a', { labels, ...unfit }), refused('SYS_NICE'));
   await swarm.create('a', { labels });
   await assert.rejects(swarm.update('a', { labels, ...unfit }), refused('shoal.userns=host'));
-  await swarm.describe('m1', { level: oldLevel });
-  await assert.rejects(swarm.create('b', { labels }), refused('m1'));
-  await assert.rejects(swarm.setDefault('private'), refused('m1'));
 });
 
 test('userns: the default → each service that would break is named and kept, and only those', async () => {
@@ -154,9 +150,9 @@ test('userns: under the default → an unfit spec needs the label host, unless i
   assert.equal(ofCopy('new', {}), '');
 });
 
-test('userns: a node is old, unable or down → it is named, and the default stays', async () => {
+test('userns: a node is a Docker Engine, unable or down → it is named, and the default stays', async () => {
   const swarm = await Swarm.start();
-  await swarm.describe('w1', { level: oldLevel });
+  await swarm.describe('w1', { level: 0 });
   await assert.rejects(swarm.setDefault('private'), refused('node w1: install shoald'));
   await swarm.describe('w1', { runtimes: [{ ...runc, usernsProblem: 'old kernel' }] });
   await assert.rejects(swarm.setDefault('private'), refused('node w1: old kernel'));

@@ -6,7 +6,6 @@ import { isFormerEntry } from '#manager/nodes/membership/former-entry';
 import type { ReadTx } from '#manager/state/store/types';
 import { listed } from '#manager/traffic/edge/publication';
 import { isActive } from '#model/base/task-state';
-import { requireOfManagers } from '#model/checks/levels/managers';
 import { attachmentsOf, driverOf } from '#model/network/network';
 import { hostnameOf, isDown } from '#model/node/basics';
 import { provenSpecOf } from '#model/service/one-off';
@@ -42,7 +41,6 @@ function obstacleOf(view: ReadTx, spec: ServiceSpec | undefined): string | undef
 export function refuseUnfitForUserns(view: ReadTx, spec: ServiceSpec, stored?: Service): void {
   if (!isPrivate(spec.task, stored?.id ?? '', view.cluster.all()[0])) return;
   const subject = `service ${spec.annotations?.name}`;
-  requireOfManagers(view, 'userNamespaces', `${subject} cannot have its own user namespace`);
   const obstacle = obstacleOf(view, spec);
   if (obstacle !== undefined) throw cannotBePrivate(subject, obstacle);
 }
@@ -150,7 +148,6 @@ export async function prepareDefaultUserns(
   if (!isPrivateByDefault(after)) return () => [];
   if (isPrivateByDefault(before)) return () => before.hostUsernsServiceIds;
   const what = 'user namespaces cannot become the default';
-  requireOfManagers(deps.store.view, 'userNamespaces', what);
   const found = await survey(deps);
   if (found.nodeProblems.length > 0) {
     const advice =

@@ -7,8 +7,7 @@ import { parseIp } from '#lib/ip/ip-block';
 import { isPublicAddress } from '#lib/ip/public-address';
 import type { TableNode } from '#proto/gen/shoal';
 import type { Cluster, Node } from '#proto/gen/swarm';
-import { lacks, runsShoald } from '../levels/nodes.ts';
-import { versionBefore } from '../levels/table.ts';
+import { runsShoald } from '../levels/nodes.ts';
 import { readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
 import { encryptionPlugin } from './wireguard.ts';
@@ -50,7 +49,6 @@ export function publicPathEnds(nodes: readonly Node[]): readonly Node[] {
 
 /** Completes "node N", with the remedy. Undefined if the node can encrypt. */
 export function whyCannotEncrypt(node: Node): string | undefined {
-  if (lacks(node, 'encryptedPaths')) return `runs ${versionBefore('encryptedPaths')}: upgrade it`;
   const hasWireguard = node.description?.engine?.plugins.some(
     ({ type, name }) => type === encryptionPlugin.type && name === encryptionPlugin.name,
   );

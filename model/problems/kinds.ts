@@ -30,7 +30,7 @@ export const problemKinds = {
   'address-clash': "a machine uses [addresses of a node's gateway block](networks.md#addresses)",
   'clear-text':
     "containers' traffic crosses [public addresses](networks.md#public-addresses) unencrypted, " +
-    'because a node is not upgraded yet, or you have not ' +
+    'because you have not ' +
     '[encrypted the swarm](networks.md#encrypt-a-running-swarm) since its upgrade',
   'missing-replicas':
     'a task fits on no node, is rejected, is not restarted, or has [waited too long](#planned-work)',

@@ -2,6 +2,9 @@
 import { importedPaths } from './imports.ts';
 import type { Finding, Source } from './source.ts';
 
+/** Their users change with each release. */
+const levelChecks = 'model/checks/levels/';
+
 export function checkModelUsers(sources: readonly Source[]): Finding[] {
   const product = sources.filter(({ isTest }) => !isTest);
   const model = new Map(
@@ -20,6 +23,6 @@ export function checkModelUsers(sources: readonly Source[]): Finding[] {
   const byManager = neededBy(users.filter(({ path }) => path.startsWith('manager/')));
   const byOthers = neededBy(users.filter(({ path }) => !path.startsWith('manager/')));
   return [...model.keys()]
-    .filter((path) => byManager.has(path) && !byOthers.has(path))
+    .filter((path) => byManager.has(path) && !byOthers.has(path) && !path.startsWith(levelChecks))
     .map((path) => ({ path, line: 1, message: 'only the manager uses this: move it to manager/' }));
 }

@@ -5,7 +5,6 @@ import { type BackupSite, hourMs } from '#manager/data/backups/testing/site';
 import { attached, job, mounting, Shop } from '#manager/data/copies/testing/shop';
 import { stackLabel } from '#model/access/roles';
 import { msOfTimestamp } from '#model/base/time';
-import { obstacleFor } from '#model/checks/levels/obstacles';
 import { type CopyStackRequest, NodeVolume, Placement, StackCopyPhase } from '#proto/gen/swarm';
 
 type Arrange = (shop: Shop, site: BackupSite) => unknown;
@@ -90,23 +89,15 @@ test('copy: repeated → the same copy with the new expiry; of another source �
     await assert.rejects(shop.begin('pr-1', { source: 'blog' }), /pr-1 is a copy of shop/);
   }));
 
-test("copy: placement → not the source's node, no older node, and no room twice", () =>
+test("copy: placement → not the source's node, no Docker Engine, and no room twice", () =>
   Shop.with(async (shop, site) => {
     const nodeOf = async (stack: string) => (await shop.begin(stack)).volumes[0]?.toNodeId;
     await site.disk.overwrite('/data/rows', '0123456789', 0o644);
     await site.backUp('shop_data');
     site.roomOf = () => 19;
-    await site.describe('w2', { level: 6 });
+    await site.describe('w2', { level: 0 });
     assert.deepEqual([await nodeOf('pr-1'), await nodeOf('pr-2')], ['w3', 'w1']);
-    await assert.rejects(nodeOf('pr-3'), /node w2: .*shoald 0\.7.*node w3: it has room for/);
-  }));
-
-test('copy: it exists → an older node cannot become a manager', () =>
-  Shop.with(async (shop, site) => {
-    const obstacle = () => obstacleFor(site.store.view, (feature) => feature === 'stackCopies');
-    assert.equal(obstacle(), undefined);
-    await shop.begin();
-    assert.match(obstacle() ?? '', /has copies of stacks/);
+    await assert.rejects(nodeOf('pr-3'), /node w2: .*shoald.*node w3: it has room for/);
   }));
 
 test('copy: a volume gets the name while the objects are made → it is not replaced', () =>

@@ -3,9 +3,9 @@
 import { ShoalError } from '#lib/errors';
 import { beginRemoval } from '#manager/data/copies/removal';
 import { dueLoads, withLoadExec, withLoaded } from '#manager/data/rebuild/phases';
+import { isBeingRemoved, removalRefusal, stackCopies } from '#manager/model/stack-copies';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { timestampOfMs } from '#model/base/time';
-import { isBeingRemoved, removalRefusal, stackCopies } from '#model/copies/record';
 import { hostnameOf } from '#model/node/basics';
 import { volumeOperations } from '#model/volumes/operations';
 import {

@@ -4,13 +4,12 @@ import { ShoalError } from '#lib/errors';
 import { shortId } from '#lib/restic/problems';
 import { copiesMax, lifetimeMsMax } from '#manager/data/copies/limits';
 import { volumesText } from '#manager/data/volumes/nodes';
+import { stackCopies } from '#manager/model/stack-copies';
 import { storedDeployments } from '#manager/state/history/records';
 import { mayHaveData } from '#manager/state/places/places';
 import { allRecords } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
 import { stackOf } from '#model/access/roles';
-import { requireOfManagers } from '#model/checks/levels/managers';
-import { stackCopies } from '#model/copies/record';
 import { followedStacks } from '#model/git/followed';
 import { hostnameOf, isLost } from '#model/node/basics';
 import {
@@ -72,7 +71,6 @@ function holderOf(view: ReadTx, stack: string): string | undefined {
 
 /** Call it again in the transaction that stores the record. */
 export function refuseCopy(view: ReadTx, { source, stack }: CopyStackRequest): void {
-  requireOfManagers(view, 'stackCopies', 'that is not possible');
   const services = view.service.all().filter(({ spec }) => stackOf(spec?.annotations) === source);
   if (source === '' || services.length === 0)
     throw new ShoalError('not_found', 'it has no services; "shoal stack ls" lists the stacks');

@@ -1,9 +1,9 @@
 /** What secrets and configs have in common, for one of the two kinds. */
 
 import { ShoalError } from '#lib/errors';
+import { joinedCopy, requireSameCopy } from '#manager/model/stack-copies';
 import type { Objects, ReadTx, Store, TableView } from '#manager/state/store/types';
 import { deepEqual } from '#model/base/equal';
-import { joinedCopy, requireSameCopy } from '#model/copies/record';
 import { validateSettings } from '#model/settings/validate';
 import type { Version } from '#proto/gen/swarm';
 import { type CommonFilters, hasLabels, matchesFilters } from '../filters.ts';

@@ -301,6 +301,6 @@ it('promotion → refused for a node that is too old', async () => {
     const stored = await fixture.store.update((tx) => tx.update('node', { ...node, description }));
     return update(fixture, stored, { desiredRole: MANAGER });
   };
-  await assert.rejects(promote('w1', oldestLevel - 1), /before 0.6.0.*Install/);
+  await assert.rejects(promote('w1', oldestLevel - 1), /before 0.7.0.*Install/);
   assert.equal((await promote('w2', oldestLevel)).spec?.desiredRole, MANAGER);
 });

@@ -5,16 +5,14 @@
 
 import { ShoalError } from '#lib/errors';
 import { closedMountTypes } from '#manager/data/copies/objects';
+import { joinedCopy, requireSameCopy, stackCopies } from '#manager/model/stack-copies';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { stackOf } from '#model/access/roles';
-import { requireOfManagers } from '#model/checks/levels/managers';
 import { keepsStrangersOut, openingsText, protectionNames } from '#model/copies/labels';
 import { copyLabel, isNameOf, routeConsentLabel } from '#model/copies/names';
-import { joinedCopy, requireSameCopy, stackCopies } from '#model/copies/record';
 import { routedHosts, routesOf } from '#model/edge/routes';
 import { isRemoteLogDriver } from '#model/logging/log-driver';
 import { driverOf, overlayDriver } from '#model/network/network';
-import { isDrill } from '#model/schedule/schedule';
 import { driverOptionsOf } from '#model/volumes/mounts';
 import {
   type Config,
@@ -104,8 +102,6 @@ export function refuseOpenCopy(view: ReadTx, spec: ServiceSpec, stored: Service 
   const refuse = (why: string): ShoalError =>
     new ShoalError('failed_precondition', `service ${annotations?.name} ${why}`);
   if (stored !== undefined) requireSameCopy(view, 'service', stored, annotations);
-  if (isDrill(spec) && !isDrill(stored?.spec))
-    requireOfManagers(view, 'stackCopies', `service ${annotations?.name} cannot be a drill`);
   const copy = stackCopies.get(view, stackOf(annotations));
   const wanted = annotations?.labels[copyLabel];
   if (wanted !== undefined && wanted !== copy?.id)

@@ -2,23 +2,14 @@
 import { ShoalError } from '#lib/errors';
 import type { ReadTx } from '#manager/state/store/types';
 import { areBothForms } from '#manager/tasks/orchestrator/depends-on/migration';
-import { requireOfManagers } from '#model/checks/levels/managers';
 import { serviceModeOf } from '#model/service/defaults';
 import { isJob } from '#model/service/iteration';
 import { JobStatus, type Service, type ServiceSpec } from '#proto/gen/swarm';
 
-export function refuseModeChange(
-  view: ReadTx,
-  before: ServiceSpec | undefined,
-  spec: ServiceSpec,
-): void {
+export function refuseModeChange(before: ServiceSpec | undefined, spec: ServiceSpec): void {
   const [oldMode, newMode] = [serviceModeOf(before), serviceModeOf(spec)];
-  if (oldMode === newMode) return;
+  if (oldMode === newMode || areBothForms(before, spec)) return;
   const name = before?.annotations?.name ?? '';
-  if (areBothForms(before, spec)) {
-    requireOfManagers(view, 'migrationForms', `service ${name} cannot get the mode ${newMode}`);
-    return;
-  }
   const reason = `'${name}' is ${oldMode}, not ${newMode}: remove it and create it again`;
   const details = { field: 'Mode' };
   throw new ShoalError('unimplemented', `service mode change is not allowed (${reason})`, {

@@ -88,7 +88,7 @@ export async function prepareUpdate(
     const service = requireStored(tx, 'service', id);
     refuseInDocker(service, 'change');
     refuseIdentityChange(service, spec);
-    refuseModeChange(tx, service.spec, spec);
+    refuseModeChange(service.spec, spec);
     const change = { view: tx, deps, spec, stored: service, rights };
     const attached = admit({ cause: causeFor(service), ...change });
     recordApprovals(tx, id, {

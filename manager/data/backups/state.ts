@@ -1,13 +1,13 @@
 /** Decides when a target gets the cluster's state. Pure. */
 
 import { sha256Hex } from '#lib/sha256';
+import { stackCopies } from '#manager/model/stack-copies';
 import type { ReadTx } from '#manager/state/store/types';
 import { aheadMsMax } from '#manager/tasks/cron/decide';
 import { alertFailures, alertLedgers } from '#model/alerts/records';
 import { savedImages } from '#model/backups/saved-images';
 import { backupTargets } from '#model/backups/targets';
 import { msOfTimestamp } from '#model/base/time';
-import { stackCopies } from '#model/copies/record';
 import { roleChanges } from '#model/events/role-changes';
 import { problemRecords } from '#model/problems/open';
 import { volumeOperations } from '#model/volumes/operations';

@@ -9,12 +9,12 @@ import { newId } from '#lib/ids';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { withoutStorageDetail } from '#lib/restic/problems';
 import { printable, shortened } from '#lib/text/printable';
+import { isBeingRemoved, stackCopies } from '#manager/model/stack-copies';
 import { type RandomLoopDeps, wakeOn } from '#manager/state/loop/leader-loop';
 import type { Change, ReadTx, WriteTx } from '#manager/state/store/types';
 import { stackOf } from '#model/access/roles';
 import { msOfTimestamp } from '#model/base/time';
 import { nameInCopy } from '#model/copies/names';
-import { isBeingRemoved, stackCopies } from '#model/copies/record';
 import { isDrill } from '#model/schedule/schedule';
 import { finishedJobStatus, isBetweenRuns, runsInCopies } from '#model/schedule/status';
 import {

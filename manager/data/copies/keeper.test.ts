@@ -6,11 +6,11 @@ import { omissionsOf } from '#manager/data/backups/omissions';
 import { hourMs, minuteMs } from '#manager/data/backups/testing/site';
 import { planChores } from '#manager/data/volumes/chores/plan';
 import { judgeRemovals } from '#manager/health/problems/copies';
+import { stackCopies } from '#manager/model/stack-copies';
 import { serviceVolumes } from '#manager/state/places/inventory';
 import { allRecords } from '#manager/state/places/records';
 import { decide } from '#manager/tasks/cron/decide';
 import { stackLabel } from '#model/access/roles';
-import { stackCopies } from '#model/copies/record';
 import { putTracked, trackedVolumes } from '#model/volumes/tracked';
 import {
   CreateOneOffTaskRequest,

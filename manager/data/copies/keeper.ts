@@ -4,6 +4,7 @@
  */
 
 import { ReconcileLoop } from '#lib/reconcile-loop';
+import { stackCopies } from '#manager/model/stack-copies';
 import { type LeaderLoopDeps, wakeOn } from '#manager/state/loop/leader-loop';
 import { nextTaskOf } from '#manager/state/places/inventory';
 import { placeOn } from '#manager/state/places/places';
@@ -11,7 +12,6 @@ import { putRecord, storedRecord } from '#manager/state/places/records';
 import type { Change, ReadTx, WriteTx } from '#manager/state/store/types';
 import { lookMs } from '#manager/tasks/cron/decide';
 import { msOfTimestamp } from '#model/base/time';
-import { stackCopies } from '#model/copies/record';
 import { desiredReplicas } from '#model/scaling/replicas';
 import { namesOn } from '#model/volumes/names';
 import { nodeBoundSources } from '#model/volumes/node-bound';

@@ -2,11 +2,11 @@
 
 import { isReady } from '#manager/data/volumes/nodes';
 import { cancelOperation } from '#manager/data/volumes/transitions';
+import { stackCopies } from '#manager/model/stack-copies';
 import { allDeployments, removeDeployment } from '#manager/state/history/records';
 import { removeRevisions } from '#manager/state/history/storage';
 import { allRecords, putRecord } from '#manager/state/places/records';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
-import { stackCopies } from '#model/copies/record';
 import { followedStacks } from '#model/git/followed';
 import { hostnameOf } from '#model/node/basics';
 import { openOperations } from '#model/volumes/operations';

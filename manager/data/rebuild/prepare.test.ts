@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { stackCopies } from '#model/copies/record';
+import { stackCopies } from '#manager/model/stack-copies';
 import { volumeOperations } from '#model/volumes/operations';
 import {
   Cluster,

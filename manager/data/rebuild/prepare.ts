@@ -1,8 +1,8 @@
 /** Changes the state of a lost swarm so that a rebuild or a rehearsal can begin with it. Pure. */
 
 import { closedTaskSpec } from '#manager/model/rehearsal/tasks';
+import { stackCopies } from '#manager/model/stack-copies';
 import { isActive, isTerminal, observedState } from '#model/base/task-state';
-import { stackCopies } from '#model/copies/record';
 import { settings } from '#model/settings/table';
 import { isOpen, volumeOperations } from '#model/volumes/operations';
 import {

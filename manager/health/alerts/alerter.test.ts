@@ -5,12 +5,12 @@ import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
 import { ProblemKeeper } from '#manager/health/problems/keeper';
 import { stalledWrites, type WriteProgress } from '#manager/health/problems/stalled-writes';
+import { stackCopies } from '#manager/model/stack-copies';
 import { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
 import { stackLabel } from '#model/access/roles';
 import { alertMutes } from '#model/alerts/records';
 import { putTarget } from '#model/backups/targets';
 import { timestampOfMs } from '#model/base/time';
-import { stackCopies } from '#model/copies/record';
 import { openProblems } from '#model/problems/open';
 import {
   Annotations,

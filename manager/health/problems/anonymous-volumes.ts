@@ -6,7 +6,7 @@ import type { ReadTx } from '#manager/state/store/types';
 import { fateOf, isReplaced } from '#manager/traffic/network-tables/lost-tasks';
 import { isTerminal, observedState } from '#model/base/task-state';
 import { msOfTimestamp } from '#model/base/time';
-import { supports } from '#model/levels/nodes';
+import { runsShoald } from '#model/levels/nodes';
 import { hostnameOf, isDown } from '#model/node/basics';
 import { isOneOff } from '#model/service/one-off';
 import { isAccepted } from '#model/updates/discard-consent';
@@ -80,7 +80,7 @@ function isLeavingFiles(view: ReadTx, node: Node, task: Task, nowMs: number): bo
 
 /** The files that the node has yet to set aside, as the statuses of its tasks show them. */
 function comingCopies(view: ReadTx, node: Node, nowMs: number): Copy[] {
-  if (!supports(node, 'writtenFiles')) return [];
+  if (!runsShoald(node)) return [];
   return view.task.where('node', node.id).flatMap((task) => {
     if (!isLeavingFiles(view, node, task, nowMs)) return [];
     const { id: taskId, serviceId, specVersion, status } = task;

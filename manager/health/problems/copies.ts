@@ -2,8 +2,8 @@
 
 import { drillWarning } from '#manager/data/copies/drill-status';
 import { awaitedByRemoval } from '#manager/data/copies/removal';
+import { isBeingRemoved, stackCopies } from '#manager/model/stack-copies';
 import type { ReadTx } from '#manager/state/store/types';
-import { isBeingRemoved, stackCopies } from '#model/copies/record';
 import { ProblemSeverity, type Service } from '#proto/gen/swarm';
 import { hint } from '../explain/finding.ts';
 import { minuteMs, ofService, type Symptom, symptom } from './symptom.ts';

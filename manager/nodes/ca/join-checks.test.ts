@@ -54,7 +54,7 @@ function join(
 test('join: a version that is too old → refused, and no node is stored; a Docker Engine → joined', async () => {
   const fixture = await setUp();
   for (const role of ['worker', 'manager'] as const) {
-    await assert.rejects(join(fixture, [], role, { level: 0 }), /before 0.6.0.*Install/);
+    await assert.rejects(join(fixture, [], role, { level: 0 }), /before 0.7.0.*Install/);
   }
   assert.equal(fixture.store.view.node.size, 0);
   await join(fixture, [], 'manager', { level: oldestLevel });
@@ -90,7 +90,6 @@ test('join: malformed or too many networks → refused', async () => {
 
 const [publicAddress, privateAddress] = ['203.0.113.1', '192.168.0.1'];
 const current = { addr: '', level: ownLevel };
-const older = { ...current, level: oldestLevel };
 
 /** A swarm that encrypts, with a node `m1` at this address. */
 async function swarmAt(addr: string, init: Partial<NodeDescription> = {}, isDown = false) {
@@ -114,22 +113,8 @@ test('encryption: either end is public → required of all but a Docker Engine',
       const isPublic = [own, other].includes(publicAddress);
       assert.equal(checkEncryption(view, own, current), isPublic);
       assert.equal(checkEncryption(view, own, undefined), false);
-      if (isPublic) assert.throws(() => checkEncryption(view, own, older), /needs Shoal 0.7.0/);
-      else assert.equal(checkEncryption(view, own, older), false);
     }
   }
-});
-
-test('encryption: an older manager would ignore it → refused', async () => {
-  const fixture = await swarmAt(publicAddress);
-  await fixture.store.update((tx) => {
-    for (const node of tx.node.all())
-      tx.create('node', Node.create({ ...node, id: 'm2', meta: undefined }));
-  });
-  await assert.rejects(
-    join(fixture, [], 'manager', older),
-    /cannot become a manager: the swarm encrypts/,
-  );
 });
 
 test('encryption: a peer cannot encrypt → refused with its name, unless it is down', async () => {
@@ -149,7 +134,7 @@ test('encryption: the only other node is a Docker Engine, or text is clear → n
     const annotations = Annotations.create({ labels: { 'shoal.public-traffic': 'clear' } });
     tx.update('cluster', { ...cluster, spec: ClusterSpec.create({ annotations }) });
   });
-  assert.equal(checkEncryption(store.view, publicAddress, older), false);
+  assert.equal(checkEncryption(store.view, publicAddress, current), false);
 });
 
 test("encryption: a join → judged by the named data path, or else by the caller's address", async () => {

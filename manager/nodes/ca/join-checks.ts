@@ -3,7 +3,7 @@ import { isShoalError, ShoalError } from '#lib/errors';
 import { tooOldRefusal } from '#manager/model/too-old';
 import type { ReadTx } from '#manager/state/store/types';
 import { refuseUnfitManager } from '#model/checks/levels/managers';
-import { type Feature, levelFor, oldestLevel, releaseOf } from '#model/levels/table';
+import { type Feature, levelFor, oldestLevel } from '#model/levels/table';
 import { gatewayClaims, otherClaims } from '#model/network/claims';
 import { clashesOf } from '#model/network/clashes';
 import { chooseGatewayRange, gatewayRangeOf } from '#model/network/gateway-range';
@@ -32,8 +32,8 @@ export function checkJoin(view: ReadTx, node: Node, abilities: JoinRequest | und
   if (abilities !== undefined && level < oldestLevel) throw tooOldRefusal();
   const isLacking = (feature: Feature): boolean => level < levelFor(feature);
   if (node.role === NodeRole.MANAGER) refuseUnfitManager(view, undefined, isLacking);
-  if (isRehearsal(view) && isLacking('closedNodes')) {
-    throw refusal(`a rehearsal needs Shoal ${releaseOf('closedNodes')} or newer; upgrade it first`);
+  if (isRehearsal(view) && abilities === undefined) {
+    throw refusal('a rehearsal needs shoald, and this is a Docker Engine');
   }
   const range = gatewayRangeOf(view);
   const own = networksOfNodes([node]);
@@ -68,9 +68,6 @@ export function checkEncryption(
     return end !== '' && (isPublic || isEncryptedAt(cluster, end));
   });
   if (peers.length === 0) return false;
-  if (abilities.level < levelFor('encryptedPaths')) {
-    throw cannotEncrypt(`this machine needs Shoal ${releaseOf('encryptedPaths')} or newer`);
-  }
   for (const peer of peers) {
     const why = isDown(peer) ? undefined : whyCannotEncrypt(peer);
     if (why !== undefined) throw cannotEncrypt(`node ${hostnameOf(peer)} ${why}`);

@@ -35,7 +35,7 @@ async function started(state: NodeStatusState) {
     refuse: () =>
       assert.rejects(
         first(bench.session(SessionRequest.create({ description }), context('w1'))),
-        (error: Error) => isProtocolRefusal(error) && /before 0.6.0.*Install/.test(error.message),
+        (error: Error) => isProtocolRefusal(error) && /before 0.7.0.*Install/.test(error.message),
       ),
     async passDay(): Promise<void> {
       await clock.advanceAsync(60_000);
@@ -87,7 +87,7 @@ test('too old: a node with a session goes back → the session ends, and the tas
   await bench.refuse();
   await assert.rejects(async () => {
     while (!(await rest.next()).done);
-  }, /before 0.6.0/);
+  }, /before 0.7.0/);
   await bench.passDay();
   assert.deepEqual(bench.states(), [DISCONNECTED, TaskState.RUNNING]);
   bench.dispatcher.stop();

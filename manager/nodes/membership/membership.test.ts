@@ -58,6 +58,7 @@ describe('membership', () => {
   test('join: desired role is not manager → refused', async () => {
     const added: string[] = [];
     const raft = {
+      status: () => ({ members: [] }),
       addMember: async ({ nodeId }: { nodeId: string }) => {
         added.push(nodeId);
         return { raftId: 7, members: [], removed: [] };
@@ -95,7 +96,7 @@ describe('membership', () => {
         signal: new AbortController().signal,
       });
     };
-    await assert.rejects(ask('old'), /before 0.6.0.*Install/);
+    await assert.rejects(ask('old'), /before 0.7.0.*Install/);
     await assert.rejects(ask('engine'), /it is a Docker Engine/);
   });
 
@@ -104,6 +105,7 @@ describe('membership', () => {
       let nodes = [node('a', MANAGER, MANAGER)];
       const removed: number[] = [];
       const raft = {
+        status: () => ({ members: [] }),
         addMember: async () => {
           nodes = after;
           return { raftId: 7, members: [], removed: [] };
@@ -185,7 +187,7 @@ describe('role manager', () => {
   });
 });
 
-test('join: no answer at the advertised address → refused, unless the node is a member or older', async () => {
+test('join: no answer at the advertised address → refused, unless the node is a member', async () => {
   const added: string[] = [];
   const raft = {
     status: () => ({ members: [member(1, 'member')] }),
@@ -194,14 +196,15 @@ test('join: no answer at the advertised address → refused, unless the node is 
       return { raftId: 7, members: [], removed: [] };
     },
   } as unknown as Raft;
-  const ids = ['answering', 'silent', 'member', 'older'];
+  const ids = ['answering', 'silent', 'member'];
   const store = { view: viewOf(ids.map((id) => node(id, MANAGER, MANAGER))) };
   const dialBack = async (address: string, nodeId: string): Promise<void> => {
     if (`${nodeId} ${address}` !== 'answering 192.0.2.9:2377')
       throw new ShoalError('unavailable', 'no route');
   };
   const { join } = new Membership({ raft, store, ...others, dialBack }).handlers;
-  const ask = async (nodeId: string, request = { addr: ':2377', level: ownLevel }) => {
+  const ask = async (nodeId: string) => {
+    const request = { addr: ':2377', level: ownLevel };
     const peer = { role: 'manager', nodeId, organization: 'c', address: '192.0.2.9' } as const;
     return join?.(request, { peer, signal: new AbortController().signal });
   };
@@ -209,6 +212,5 @@ test('join: no answer at the advertised address → refused, unless the node is 
   await assert.rejects(ask('silent'), { code: 'failed_precondition', message });
   await ask('answering');
   await ask('member');
-  await ask('older', { ...{ addr: ':2377', level: ownLevel }, level: 6 });
-  assert.deepEqual(added, ['answering', 'member', 'older']);
+  assert.deepEqual(added, ['answering', 'member']);
 });

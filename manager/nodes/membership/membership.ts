@@ -75,7 +75,7 @@ export class Membership {
     const advice = 'upgrade it first. It has joined, and works as a worker until then';
     const isLacking = (feature: Feature): boolean => request.level < levelFor(feature);
     refuseUnfitManager(this.#deps.store.view, peer.nodeId, isLacking, advice);
-    if (!isLacking('dialBack')) await this.#requireAnswer(peer.nodeId, address);
+    await this.#requireAnswer(peer.nodeId, address);
     const joined = await this.#deps.raft.addMember({ nodeId: peer.nodeId, address });
     try {
       // Adding the member may have taken long enough for the node to be demoted or removed.

@@ -1,7 +1,7 @@
 /** The events of copies of stacks. */
 
+import { stackCopies } from '#manager/model/stack-copies';
 import { rfc3339 } from '#model/base/time';
-import { stackCopies } from '#model/copies/record';
 import { StackCopyPhase as Phase, type StoreRecord } from '#proto/gen/swarm';
 import type { ResourceChange } from './storage.ts';
 

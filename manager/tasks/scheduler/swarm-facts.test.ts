@@ -77,14 +77,11 @@ test('public paths: a node is cut off → it gets only the tasks that need no tu
     assert.deepEqual(fitting(set, makeTask('t', init)), ['able', 'cut']);
 });
 
-test('public paths: a node is older, or its WireGuard has failed → it is cut off, too', () => {
+test("public paths: a node's WireGuard has failed → it is cut off, too", () => {
   const node = nodeAt('failed', publicAddress, true);
   const lackCodes = [findingOf(closedPaths('could not set up WireGuard'))];
   const failed = { ...node, description: node.description && { ...node.description, lackCodes } };
-  const older = nodeAt('older', publicAddress, true, { level: 6 });
-  assert.deepEqual(fitting(makeSet([failed, older, nodeAt('able', publicAddress, true)])), [
-    'able',
-  ]);
+  assert.deepEqual(fitting(makeSet([failed, nodeAt('able', publicAddress, true)])), ['able']);
 });
 
 test('public paths: the working node has not reported to a new leader yet → tasks wait for it', () => {

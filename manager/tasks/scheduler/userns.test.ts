@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { nullLogger } from '#lib/log';
 import { FakeClock, settle } from '#lib/testing/fake-clock';
 import { createTestStore } from '#manager/state/store/testing/test-store';
-import { levelFor, ownLevel } from '#model/levels/table';
+import { ownLevel } from '#model/levels/table';
 import {
   Annotations,
   Cluster,
@@ -19,7 +19,7 @@ import { Scheduler } from './scheduler.ts';
 import { makeNode, makeTask } from './testing/objects.ts';
 
 function nodeOf(id: string, kind: string): Node {
-  const node = makeNode(id, { level: kind === 'old' ? levelFor('userNamespaces') - 1 : ownLevel });
+  const node = makeNode(id, { level: kind === 'engine' ? 0 : ownLevel });
   const usernsProblem = kind === 'unable' ? 'the kernel is too old' : '';
   const runtimes = [NodeRuntime.create({ name: 'runc', isDefault: true, usernsProblem })];
   return { ...node, description: NodeDescription.create({ ...node.description, runtimes }) };
@@ -27,7 +27,7 @@ function nodeOf(id: string, kind: string): Node {
 
 test('user namespaces: any nodes → a task that needs one is marked and on an able node, or waits', async () => {
   const swarms = fc.record({
-    kinds: fc.array(fc.constantFrom('able', 'unable', 'old'), { minLength: 1, maxLength: 3 }),
+    kinds: fc.array(fc.constantFrom('able', 'unable', 'engine'), { minLength: 1, maxLength: 3 }),
     mode: fc.constantFrom('host', 'private'),
     label: fc.constantFrom('', 'host', 'private'),
     serviceId: fc.constantFrom('web', 'kept'),

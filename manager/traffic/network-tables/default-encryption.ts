@@ -5,19 +5,13 @@
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { type LeaderLoopDeps, wakeOn } from '#manager/state/loop/leader-loop';
 import type { ReadTx } from '#manager/state/store/types';
-import { olderManagers } from '#model/checks/levels/managers';
-import { publicPathEnds, tunnelAddressOf } from '#model/network/public-traffic';
+import { publicPathEnds } from '#model/network/public-traffic';
 import type { Cluster } from '#proto/gen/swarm';
 
 /** Undefined if the cluster stays as it is. */
 function withDefaultEncryption(view: ReadTx): Cluster | undefined {
   const [cluster] = view.cluster.all();
   if (cluster === undefined || cluster.encryptsPublicTraffic) return undefined;
-  // As the leader, an older manager would let a public node join in clear text. The former managers
-  // of a takeover or a rebuild have no tunnels, and never lead.
-  if (olderManagers(view, 'encryptedPaths').some((node) => tunnelAddressOf(node) !== '')) {
-    return undefined;
-  }
   if (publicPathEnds(view.node.all()).length > 0) return undefined;
   return { ...cluster, encryptsPublicTraffic: true };
 }

@@ -4,7 +4,6 @@ import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { nullLogger } from '#lib/log';
 import { settle } from '#lib/testing/fake-clock';
-import { obstacleFor } from '#model/checks/levels/obstacles';
 import { clusterSpecWithDefaults } from '#model/cluster/defaults';
 import { publicTrafficOf } from '#model/network/public-traffic';
 import { Cluster, NodeRole } from '#proto/gen/swarm';
@@ -27,7 +26,7 @@ async function setCluster(bench: TablesBench, isNew: boolean, choice?: string): 
 
 function move(bench: TablesBench, id: string, isPublic: boolean): Promise<void> {
   const dataPathAddress = `${isPublic ? '203.0.113' : '10.77.0'}.${id.slice(1)}`;
-  return bench.describeNode(id, { dataPathAddress, level: 7 });
+  return bench.describeNode(id, { dataPathAddress });
 }
 
 function shown({ tables }: FakeAgent, networkId: string): [number, string[]] {
@@ -119,11 +118,10 @@ test('older swarm: it has public paths → undecided, until the last of them is 
     assert.equal(await trafficAfterLoop(bench), 'encrypted');
   }));
 
-test('older swarm: rebuilt on a public address → encrypts, although its lost managers are older', () =>
+test('older swarm: rebuilt on a public address → encrypts, although it has lost managers', () =>
   withCluster(async (bench) => {
     await setCluster(bench, false);
     await move(bench, 'n1', true);
-    for (const id of ['n2', 'n3']) await bench.describeNode(id, { level: 6 });
     await bench.store.update((tx) => {
       for (const node of ['n2', 'n3'].flatMap((id) => tx.node.get(id) ?? []))
         tx.update('node', { ...node, role: NodeRole.MANAGER, status: undefined });
@@ -131,18 +129,11 @@ test('older swarm: rebuilt on a public address → encrypts, although its lost m
     assert.equal(await trafficAfterLoop(bench), 'encrypted');
   }));
 
-test('older swarm: private addresses → encrypts later public paths once no older manager can lead', () =>
+test('older swarm: private addresses → encrypts later public paths', () =>
   withCluster(async (bench) => {
     await setCluster(bench, false);
-    await bench.describeNode('n1', { level: 6 });
-    await bench.store.update((tx) =>
-      tx.update('node', { ...must(tx.node.get('n1'), 'it exists'), role: NodeRole.MANAGER }),
-    );
-    assert.equal(await trafficAfterLoop(bench), 'undecided');
     await move(bench, 'n1', false);
     assert.equal(await trafficAfterLoop(bench), 'encrypted');
-    const obstacle = () => obstacleFor(bench.store.view, (one) => one === 'encryptedPaths');
-    assert.equal(obstacle(), undefined);
     await move(bench, 'n2', true);
-    assert.match(obstacle() ?? '', /encrypts its traffic on public addresses/);
+    assert.equal(await trafficAfterLoop(bench), 'encrypted');
   }));

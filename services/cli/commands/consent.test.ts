@@ -51,13 +51,12 @@ function archiveCase(isHarmful: boolean): Case {
 }
 
 function runningTasksCase(flags: string): Case {
-  const info = { 'GET /info': { body: { ShoalVersion: '0.7.0' } } };
   const done = { body: { Notes: [] } };
   const headers = { [refusedHeader]: 'reason=volume-in-use' };
   const refused = { status: 409, headers, body: { message: 'volume is in use' } };
   return {
     line: `volume restore ${flags} ${file} live`,
-    answers: { ...info, 'PUT /shoal/v1/volumes/live/archive': [refused, done] },
+    answers: { 'PUT /shoal/v1/volumes/live/archive': [refused, done] },
     answersToFlag: { 'PUT /shoal/v1/volumes/live/archive': done },
     isHarmful: true,
     changes: sends(/^PUT.*in-use=/),

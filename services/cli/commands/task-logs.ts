@@ -2,8 +2,7 @@
 import { shortId } from '#lib/text/human';
 import { parseInteger } from '#lib/text/units';
 import { visible } from '#lib/text/visible';
-import { versionBefore } from '#model/levels/table';
-import { failureDetail, noteDetail, searchedHeader } from '#model/logging/answers';
+import { failureDetail, noteDetail } from '#model/logging/answers';
 import type { NodeJson, ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
 import { type CallOptions, chunksOf, path } from '#services/shared/client/api';
 import type { Client } from '#services/shared/client/client';
@@ -113,16 +112,10 @@ export async function printTaskLogs(
   const query = queryOf(flags, context.nowMs());
   if (flags.raw === true && !isMerged) return printLogs(context, url, query);
   const answer = await client.open('GET', url, { query: { ...query, details: '1', frames: '1' } });
-  const isOlder = query.earlier === true && answer.headers[searchedHeader] === undefined;
-  const older = `this manager runs ${versionBefore('logHistory')}`;
-  if (isOlder && flags.grep !== undefined) {
-    answer.destroy();
-    throw new Error(`${older}, which cannot search logs`);
-  }
   const prefixes = new Map<string, Buffer>();
   const output = new LinePrinter((bytes) => context.print(bytes));
   const errors = isMerged ? output : new LinePrinter((bytes) => context.note(bytes));
-  const notes = isOlder ? [`warning: not covered: earlier tasks, because ${older}\n`] : [];
+  const notes: string[] = [];
   let hasLines = false;
   let hasFailed = false;
   for await (const { isError, bytes } of readFrames(chunksOf(answer))) {

@@ -6,12 +6,6 @@ import { type Api, path, unlessUnsupported } from '#services/shared/client/api';
 /** What the drain does with the node's volumes; `plain` is that of `node update`. */
 export type DrainKind = 'move' | 'keep' | 'plain';
 
-/** Version 0.6.0 has only sentences, which also name folders and volumes without data. */
-function findingsOf({ Hostname, Findings, Warnings = [] }: DrainJson): readonly Finding[] {
-  const finding = { Kind: 'files-left', Name: Hostname, Harm: 'unknown', Remedy: '' } as const;
-  return Findings ?? Warnings.map((Text) => ({ ...finding, Text }));
-}
-
 /** A Docker Swarm cannot tell, and then there are none. */
 export async function leftFiles(
   client: Api,
@@ -21,5 +15,5 @@ export async function leftFiles(
   const preview = await unlessUnsupported(
     client.get<DrainJson>(path`/shoal/v1/nodes/${node}/drain`, { preview: '1', volumes }),
   );
-  return preview ? findingsOf(preview) : [];
+  return preview?.Findings ?? [];
 }

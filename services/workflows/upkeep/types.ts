@@ -80,6 +80,4 @@ export interface Plan {
   readonly steps: readonly { readonly node: NodeJson; readonly text: string }[];
   /** Each needs the consent of the user. */
   readonly warnings: readonly string[];
-  /** Lines that are only shown. */
-  readonly notes?: readonly string[];
 }

@@ -2,7 +2,6 @@
 import { messageOf } from '#lib/errors';
 import type { NodeJson } from '#services/shared/api-types/cluster';
 import { versionOf } from '#services/shared/service-spec/engine-version';
-import { upgradeNotes } from './folders.ts';
 import { daemonVersionOf, majorityWarnings, nameOf, planUpgrade, runningCounts } from './plan.ts';
 import { awaitReturn, awaitServices, inTurn, refuse, requireMajority, survey } from './steps.ts';
 import type { Package, Upkeep } from './types.ts';
@@ -48,8 +47,7 @@ export async function upgradeNodes(
     text: `upgrade from ${facts.packageVersion || versionOf(node)} to ${wanted.version}`,
   }));
   const version = daemonVersionOf(wanted);
-  const notes = upgradeNotes(nodes, services, version);
-  if (!(await upkeep.agree({ steps, warnings: majorityWarnings(nodes, turns), notes }))) return;
+  if (!(await upkeep.agree({ steps, warnings: majorityWarnings(nodes, turns) }))) return;
   for (const { node } of turns) {
     await inTurn(node, async () => {
       const before = runningCounts(await swarm.services());

@@ -149,10 +149,10 @@ test('node upgrade: the package does not fit the last nodes → refused before t
 
 test('node upgrade: the new managers would refuse the other nodes → nothing restarts', async () => {
   const model = five();
-  model.package = { ...model.package, version: '0.7.0' };
-  assert.match(await upgrade(model), /0.7.0 refuses .*m1.*upgrade all nodes to 0.6.0 first/);
+  model.package = { ...model.package, version: '0.8.0' };
+  assert.match(await upgrade(model), /0.8.0 refuses .*m1.*upgrade all nodes to 0.7.0 first/);
   assert.deepEqual(model.restarted, []);
-  for (const host of model.hosts) host.version = '0.6.0';
+  for (const host of model.hosts) host.version = '0.7.0';
   assert.equal(await upgrade(model), '');
 });
 

@@ -14,7 +14,7 @@ import { emptyState, type SandboxState } from '#machine/network/sandbox/state';
 import { noMark } from '#machine/volumes/carried/decide';
 import { ModelCopier } from '#machine/volumes/copy/testing/model-copier';
 import type { DrillRunner } from '#manager/data/copies/drills';
-import { stackCopies } from '#model/copies/record';
+import { stackCopies } from '#manager/model/stack-copies';
 import { StackCopyPhase } from '#proto/gen/swarm';
 import type { SimProcess } from '../world/process.ts';
 import type { SimHost } from './host.ts';

@@ -6,8 +6,8 @@ import { settle } from '#lib/testing/fake-clock';
 import { context } from '#manager/control/testing/fixture';
 import { BackupSite, specWith } from '#manager/data/backups/testing/site';
 import { endOperation } from '#manager/data/volumes/end';
+import { stackCopies } from '#manager/model/stack-copies';
 import { stackLabel } from '#model/access/roles';
-import { stackCopies } from '#model/copies/record';
 import type { Labels } from '#model/settings/table';
 import {
   AdvanceStackCopyRequest,

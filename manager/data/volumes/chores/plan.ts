@@ -1,7 +1,7 @@
 /** Finds what nodes have yet to do after operations have ended, from the state alone. Pure. */
 
+import { isLiveCopy } from '#manager/model/stack-copies';
 import type { ReadTx } from '#manager/state/store/types';
-import { isLiveCopy } from '#model/copies/record';
 import { runsShoald } from '#model/levels/nodes';
 import { isOutdated, recordOfReported } from '#model/volumes/blocked';
 import { isOpen, openOperations, volumeNamesOf, volumeOperations } from '#model/volumes/operations';

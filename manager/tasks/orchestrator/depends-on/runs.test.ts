@@ -7,8 +7,6 @@ import {
   Annotations,
   GlobalJob,
   GlobalService,
-  NodeDescription,
-  NodeRole,
   ReplicatedJob,
   RestartPolicy,
   RestartPolicyRestartCondition,
@@ -246,7 +244,7 @@ test('migration: has failed, and changes its form → the service that awaits it
   }
 });
 
-test('mode: a server, a schedule, another kind of job, or an older manager → the change is refused', async (t) => {
+test('mode: a server, a schedule or another kind of job → the change is refused', async (t) => {
   const { cluster } = await Scene.start(t, forms['restart no']);
   const refusal = errorWith('unimplemented', 'service mode change is not allowed');
   await assert.rejects(cluster.update(forms['global job']), refusal);
@@ -256,14 +254,4 @@ test('mode: a server, a schedule, another kind of job, or an older manager → t
   );
   await cluster.update(forms.job);
   await assert.rejects(cluster.update(formOf({ replicated: { replicas: 1 } }, ANY)), refusal);
-  await cluster.store.update((tx) => {
-    for (const node of tx.node.all()) {
-      const description = NodeDescription.create({ ...node.description, level: 6 });
-      tx.update('node', { ...node, role: NodeRole.MANAGER, description });
-    }
-  });
-  await assert.rejects(
-    cluster.update(forms['restart no']),
-    errorWith('failed_precondition', 'cannot get the mode replicated while managers run'),
-  );
 });

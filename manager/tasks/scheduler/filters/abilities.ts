@@ -7,8 +7,7 @@ import { isRouted } from '#model/edge/routes';
 import { carriesFiles } from '#model/files/carried';
 import { needsHostAccess } from '#model/host-access/policy';
 import { coveredImagesOf } from '#model/images/signatures';
-import { isDockerEngine, runsShoald, supports } from '#model/levels/nodes';
-import { releaseOf } from '#model/levels/table';
+import { isDockerEngine, runsShoald } from '#model/levels/nodes';
 import { isEncrypted, isLan, isMesh, isNodeLocal, macvlanPlugin } from '#model/network/network';
 import { encryptionPlugin } from '#model/network/wireguard';
 import { hasSwapSettings, isTooOldForSwap } from '#model/node/swap';
@@ -137,9 +136,8 @@ export function oneOffFilter(task: Task): Filter | undefined {
   );
 }
 
-/** An older node would not mark the volumes, which then could not be removed with their copy. */
+/** A Docker Engine would not mark the volumes, which then could not be removed with their copy. */
 export function copyFilter({ copyId }: Task): Filter | undefined {
   if (copyId === '') return undefined;
-  const refusal = `copies of stacks need shoald ${releaseOf('stackCopies')}`;
-  return requiring((node) => supports(node, 'stackCopies'), refusal);
+  return requiring(runsShoald, 'copies of stacks need shoald');
 }

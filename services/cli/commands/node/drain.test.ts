@@ -184,8 +184,6 @@ for (const command of ['node drain --detach w1', 'node update --availability dra
       [{ Findings: [{ ...leftFile, Harm: 'data' }] }, [], false],
       [{ Findings: [{ ...leftFile, Harm: 'data' }] }, ['--yes'], true],
       [{ Findings: [{ ...leftFile, Harm: 'none' }], Warnings: [leftFile.Text] }, [], true],
-      // Version 0.6.0 has no findings.
-      [{ Warnings: [leftFile.Text] }, [], false],
     ] as const) {
       const node = { ID: 'w1', Version: { Index: 1 }, Spec: {}, Description: {} };
       const answers = {
@@ -215,8 +213,9 @@ test('node drain: only a replica with a folder is left → it stops, and the com
 
 test('node drain: an anonymous volume, at a terminal → drains only after a yes', async () => {
   const body = { ...on('w1'), TasksLeft: 1, Volumes: [], Warnings: ['files do not move'] };
+  const Findings = [{ ...leftFile, Harm: 'data' }];
   const answers = {
-    'GET /shoal/v1/nodes/w1/drain': { body },
+    'GET /shoal/v1/nodes/w1/drain': { body: { ...body, Findings } },
     'POST /shoal/v1/nodes/w1/drain': { body },
     'GET /shoal/v1/volume-operations': { body: [] },
   };

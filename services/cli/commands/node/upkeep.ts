@@ -93,7 +93,6 @@ function upkeepOf(context: Context, flags: Flags): Upkeep {
   let unlockKey = '';
   const agree = async (plan: Plan): Promise<boolean> => {
     if (plan.steps.length > 0) printPlan(context, plan);
-    for (const line of plan.notes ?? []) context.note(`${line}\n`);
     const finding = { Kind: 'upkeep', Name: '', Harm: 'value', Remedy: '' } as const;
     const findings = plan.warnings.map((text) => ({ ...finding, Text: text.replace(/\.$/, '') }));
     await requireConsent(context, { yes: flags.yes || flags.dryRun }, findings);

@@ -59,23 +59,20 @@ test('route logs: the daemon stops → an error; with -f it resumes after the la
   }
 });
 
-test('route logs: --status and --slower-than → sent, unless they are invalid or the daemon ignores them', async () => {
-  const ask = (ShoalVersion: string, ...flags: readonly string[]): Promise<Outcome> =>
+test('route logs: --status and --slower-than → sent, unless they are invalid', async () => {
+  const ask = (...flags: readonly string[]): Promise<Outcome> =>
     shoal(['route', 'logs', ...flags], {
       answers: {
-        'GET /info': { body: { ShoalVersion } },
         'GET /shoal/v1/routes/logs': answerOf(request),
       },
     });
-  const { seen } = await ask('0.7.0', '--status=404,0', '--status=5xx', '--slower-than=1s');
+  const { seen } = await ask('--status=404,0', '--status=5xx', '--slower-than=1s');
   assert.match(seen.at(-1)?.request ?? '', /&status=404,0,5xx&slowerThan=1s$/);
-  for (const [version, flag, reason] of [
-    ['0.6.0', '--status=5xx', /before 0.7.0, which cannot select requests/],
-    ['0.6.0', '--slower-than=1s', /before 0.7.0, which cannot select requests/],
-    ['0.7.0', '--status=', /invalid status ""/],
-    ['0.7.0', '--slower-than=', /invalid duration ""/],
+  for (const [flag, reason] of [
+    ['--status=', /invalid status ""/],
+    ['--slower-than=', /invalid duration ""/],
   ] as const) {
-    const { code, out, err } = await ask(version, flag);
+    const { code, out, err } = await ask(flag);
     assert.deepEqual([code, out], [1, '']);
     assert.match(err, reason);
   }

@@ -6,9 +6,7 @@ import { renderTemplate } from '#lib/template/template';
 import { shortId } from '#lib/text/human';
 import { visible } from '#lib/text/visible';
 import { parseOutcomeFilter } from '#model/edge/outcome-filter';
-import { versionBefore, versionSupports } from '#model/levels/table';
 import type { RequestJson, RouteLogJson } from '#services/shared/api-types/edge';
-import type { InfoJson } from '#services/shared/api-types/node';
 import { linesOf } from '#services/shared/client/api';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -58,21 +56,13 @@ async function* linesUntilBreak(answer: IncomingMessage): AsyncGenerator<string>
   }
 }
 
-/** Throws for invalid values, and if the daemon would ignore them. */
-async function outcomeQuery(
-  context: Context,
-  flags: RouteLogFlags,
-): Promise<Record<string, string | undefined>> {
+/** Throws for invalid values. */
+function outcomeQuery(flags: RouteLogFlags): Record<string, string | undefined> {
   const { slowerThan } = flags;
   const status = flags.status.length === 0 ? undefined : flags.status.join();
   if (status === undefined && slowerThan === undefined) return {};
   parseOutcomeFilter(status, slowerThan);
-  const { ShoalVersion = '' } = await context.client().get<InfoJson>('/info');
-  if (versionSupports(ShoalVersion, 'outcomeFilters')) return { status, slowerThan };
-  throw new Error(
-    `the daemon runs ${versionBefore('outcomeFilters')}, which cannot select requests by status ` +
-      'or duration: upgrade it, or ask another manager',
-  );
+  return { status, slowerThan };
 }
 
 async function logs(
@@ -84,7 +74,7 @@ async function logs(
   if (host === '') throw new Error('the host is empty: name one, or leave it out for all routes');
   const render = rendererOf(flags.format);
   const startMs = context.nowMs();
-  const query = { ...rangeQuery(flags, startMs), host, ...(await outcomeQuery(context, flags)) };
+  const query = { ...rangeQuery(flags, startMs), host, ...outcomeQuery(flags) };
   let lastMs: number | undefined;
   let answer = await context.client().open('GET', path, { query });
   for (;;) {

@@ -107,12 +107,8 @@ test('service logs: pieces of a line → joined; a line without its end → apar
   assert.equal(out, 'web.3@host1     | long\nweb.3@host1     | bye\nweb.4@w    | hi\n');
 });
 
-function search(
-  args: readonly string[],
-  body: Buffer,
-  headers = { 'shoal-searched': 'true' },
-): Promise<Outcome> {
-  const logs = { type: multiplexed, body, headers };
+function search(args: readonly string[], body: Buffer): Promise<Outcome> {
+  const logs = { type: multiplexed, body };
   return shoal(['service', 'logs', ...args, 'web'], {
     answers: { ...objects, 'GET /services/s1/logs': logs },
   });
@@ -147,15 +143,12 @@ test('service logs: a task as its lines name it → asked for by its id; bad tim
   assert.match((await run(['--since', '2027-02-30'], lines)).err, /invalid time/);
 });
 
-test('service logs --grep: no match, an older manager, flags without it → each says so', async () => {
+test('service logs --grep: no match, or flags without it → each says so', async () => {
   const none = await search(['--grep', 'error|warn'], Buffer.alloc(0));
   assert.deepEqual(
     [none.code, none.err],
     [0, 'No line matches. For a regular expression, add -E.\n'],
   );
-  const old = await run(['--grep', 'x'], lines);
-  assert.deepEqual([old.code, old.out], [1, '']);
-  assert.match(old.err, /before 0.7.0, which cannot search logs/);
   assert.match((await run(['-C', '2'], lines)).err, /need --grep/);
 });
 

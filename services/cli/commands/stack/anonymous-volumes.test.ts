@@ -277,13 +277,10 @@ describe('anonymous volumes', () => {
     await assertRefused(() => deploy(changed(1)), discards);
   });
 
-  test('an older node → asks if the managers can store the answer, and otherwise only says so', async () => {
+  test('a Docker Engine → asks, because it cannot set the files aside', async () => {
     await startRedis();
-    await setLevel(workerId, 6);
-    await assertRefused(() => deploy(changed(1)), /is too old to set them aside/);
-    await setLevel(managerId, 6);
-    const { code, err } = await deploy(changed(1));
-    assert.deepEqual([code, /may have files/.test(err)], [0, true]);
+    await setLevel(workerId, 0);
+    await assertRefused(() => deploy(changed(1)), /cannot set them aside/);
   });
 
   test('a mount above the VOLUME → asks when a change brings it', async () => {

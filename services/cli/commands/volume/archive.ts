@@ -2,9 +2,7 @@
 
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { versionBefore, versionSupports } from '#model/levels/table';
 import { isRefusedAs } from '#model/reasons/refusals';
-import type { InfoJson } from '#services/shared/api-types/node';
 import { path } from '#services/shared/client/api';
 import { saveFile } from '#services/shared/client/save-file';
 import type { ShoalCommand } from '../../command.ts';
@@ -71,17 +69,6 @@ async function upload(
   return (await answer).Notes;
 }
 
-/** An older daemon takes `force` for consent to everything. */
-async function guardOlderDaemon(context: Context, name: string): Promise<void> {
-  const { ShoalVersion = '' } = await context.client().get<InfoJson>('/info');
-  if (versionSupports(ShoalVersion, 'volumeLookups')) return;
-  const Text = `the daemon runs ${versionBefore('volumeLookups')}, which replaces the files of volume ${name} even while tasks run with them`;
-  const Remedy = 'Make sure that they have stopped';
-  await requireConsent(context, {}, [
-    { Kind: 'volume-in-use', Name: name, Text, Remedy, Harm: 'unknown' },
-  ]);
-}
-
 /** Asks about the node's refusal, and returns the wider consent. Throws any other error again. */
 async function askAbout(
   context: Context,
@@ -114,7 +101,6 @@ async function restore(context: Context, name: string, flags: RestoreFlags): Pro
     throw new Error('give the archive with -i FILE or on standard input');
   }
   let consent: Consent = flags.yes ? wholeConsent : { ...(flags.force && { force: true }) };
-  if (flags.force && !flags.yes) await guardOlderDaemon(context, name);
   let notes: readonly string[] | undefined;
   while (notes === undefined) {
     try {

@@ -13,7 +13,6 @@ const data = {
   Labels: { team: 'web' },
 };
 
-const daemonOf = (ShoalVersion: string) => ({ 'GET /info': { body: { ShoalVersion } } });
 const worker = { 'GET /info': { body: { Swarm: { ControlAvailable: false } } } };
 
 test('volume create: flags → the request; prints the name', async () => {
@@ -109,24 +108,12 @@ test('volume backup: → standard output or a file, which only appears when it i
 
 test('volume restore: → sends standard input; prints notes and the name', async () => {
   const route = 'PUT /shoal/v1/volumes/db/archive';
-  const answers = { ...daemonOf('0.7.0'), [route]: { body: { Notes: ['null: device left out'] } } };
+  const answers = { [route]: { body: { Notes: ['null: device left out'] } } };
   const words = ['volume', 'restore', '--force', 'db'];
   const { out, err, seen } = await shoal(words, { answers, input: 'tar' });
   assert.equal(out, 'db\n');
   assert.match(err, /^Note: null: device left out\nNote: .*"shoal backup run db"\n$/);
-  assert.deepEqual([seen[1]?.request, seen[1]?.body], [`${route}?force=1`, 'tar']);
-});
-
-test('volume restore --force: an older daemon would not spare running tasks → needs --yes', async () => {
-  const route = 'PUT /shoal/v1/volumes/db/archive';
-  const options = {
-    answers: { ...daemonOf('0.6.0'), [route]: { body: { Notes: [] } } },
-    input: 'tar',
-  };
-  const forced = await shoal(['volume', 'restore', '--force', 'db'], options);
-  assert.deepEqual([forced.code, forced.seen.length], [1, 1]);
-  assert.match(forced.err, /even while tasks run.*add --yes/s);
-  assert.equal((await shoal(['volume', 'restore', '--yes', 'db'], options)).code, 0);
+  assert.deepEqual([seen[0]?.request, seen[0]?.body], [`${route}?force=1`, 'tar']);
 });
 
 test('inspect: a volume of another node → found and named, but after a service of its name', async () => {

@@ -5,7 +5,7 @@ import type { Client } from '#lib/rpc/types';
 import type { Commit } from '#manager/state/store/types';
 import { timeOfLine } from '#model/edge/access-line';
 import { outcomeTest } from '#model/edge/outcome-filter';
-import { runsShoald, supports } from '#model/levels/nodes';
+import { runsShoald } from '#model/levels/nodes';
 import type { AgentService, LogSelection } from '#proto/gen/shoal';
 import type { Node, Service } from '#proto/gen/swarm';
 import { newEntryMerge } from './entries.ts';
@@ -41,11 +41,6 @@ const present: LogTask = { id: '', nodeId: '', serviceId: '' };
  */
 const searchMs = 60_000;
 
-interface AskedNode {
-  readonly logs: NodeLogs;
-  readonly tail: number | undefined;
-}
-
 /** Sorts, because a node sends the lines of other services while it still searches a large log. */
 function lastOf(lines: RouteLogLine[], count: number): RouteLogLine[] {
   lines.sort((a, b) => timeOfLine(a.text) - timeOfLine(b.text));
@@ -56,9 +51,7 @@ export class RouteLogs {
   readonly #query: RouteLogQuery;
   readonly #deps: NodeLogsDeps;
   readonly #merge: Merge<LogEntry>;
-  /** Tests the lines again, because older nodes send all of them. */
-  readonly #hasOutcome: ReturnType<typeof outcomeTest>;
-  readonly #nodes = new Map<string, AskedNode>();
+  readonly #nodes = new Map<string, NodeLogs>();
   /** Whether to show each of the services that the nodes were asked for. */
   readonly #services = new Map<string, boolean>();
   /** Commits before the first services and nodes are known. */
@@ -67,8 +60,7 @@ export class RouteLogs {
   constructor(query: RouteLogQuery, { clock, random, agentOf }: RouteLogsDeps) {
     this.#query = query;
     this.#deps = { clock, random, agentOf: (id) => ({ readLogs: agentOf(id).readRouteLogs }) };
-    this.#hasOutcome = outcomeTest(query.selection);
-    const pastMs = this.#hasOutcome === undefined ? routeLogLimits.pastMs : searchMs;
+    const pastMs = outcomeTest(query.selection) === undefined ? routeLogLimits.pastMs : searchMs;
     this.#merge = newEntryMerge(clock, { ...routeLogLimits, pastMs });
   }
 
@@ -87,7 +79,7 @@ export class RouteLogs {
       });
       return;
     }
-    for (const { logs } of this.#nodes.values()) logs.close(false);
+    for (const logs of this.#nodes.values()) logs.close(false);
     this.#merge.close();
   }
 
@@ -129,8 +121,7 @@ export class RouteLogs {
   }
 
   #textsOf(data: Uint8Array): string[] {
-    const texts = Buffer.from(data).toString('latin1').split('\n').slice(0, -1);
-    return this.#hasOutcome === undefined ? texts : texts.filter(this.#hasOutcome);
+    return Buffer.from(data).toString('latin1').split('\n').slice(0, -1);
   }
 
   #setService(service: Service): void {
@@ -139,7 +130,7 @@ export class RouteLogs {
     const isShown = this.#query.shows(service);
     if (isKnown || isShown) this.#services.set(id, isShown);
     if (isKnown || !isShown) return;
-    for (const [nodeId, node] of this.#nodes) this.#ask(node, nodeId, id);
+    for (const [nodeId, logs] of this.#nodes) this.#ask(logs, nodeId, id);
   }
 
   /** Docker Engines serve no routes. */
@@ -150,17 +141,12 @@ export class RouteLogs {
       this.#query.selection,
       this.#deps,
     );
-    // The tail of a node that cannot filter would count other lines, too.
-    const { tail } = this.#query;
-    const countsMatches =
-      this.#hasOutcome === undefined || supports({ description }, 'outcomeFilters');
-    const node = { logs, tail: countsMatches || tail === 0 ? tail : undefined };
-    for (const serviceId of this.#services.keys()) this.#ask(node, id, serviceId);
-    this.#nodes.set(id, node);
+    for (const serviceId of this.#services.keys()) this.#ask(logs, id, serviceId);
+    this.#nodes.set(id, logs);
     this.#merge.add((control) => logs.read(control));
   }
 
-  #ask({ logs, tail }: AskedNode, nodeId: string, serviceId: string): void {
-    logs.add({ id: serviceId, serviceId, nodeId }, tail);
+  #ask(logs: NodeLogs, nodeId: string, serviceId: string): void {
+    logs.add({ id: serviceId, serviceId, nodeId }, this.#query.tail);
   }
 }

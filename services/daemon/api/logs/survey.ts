@@ -2,8 +2,7 @@
 import { isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Client } from '#lib/rpc/types';
-import { isDockerEngine, lacks } from '#model/levels/nodes';
-import { versionBefore } from '#model/levels/table';
+import { isDockerEngine } from '#model/levels/nodes';
 import type { AgentService, KeptService, ListKeptLogsRequest } from '#proto/gen/shoal';
 import { type Node, NodeStatusState } from '#proto/gen/swarm';
 import { surveyDeadlineMs, surveyedNodesMax } from './limits.ts';
@@ -35,8 +34,7 @@ export function hostnameOf({ id, description }: Node): string {
 
 /** Says why the node cannot have or erase the logs of earlier tasks; undefined if it can. */
 export function whyNoHistory(node: Node): string | undefined {
-  if (!lacks(node, 'logHistory')) return undefined;
-  return isDockerEngine(node) ? 'is a Docker Engine' : `runs ${versionBefore('logHistory')}`;
+  return isDockerEngine(node) ? 'is a Docker Engine' : undefined;
 }
 
 async function surveyNode(

@@ -9,7 +9,7 @@ import type { ServiceSpecJson } from '#services/shared/api-types/specs';
 import type { DrainJson } from '#services/shared/api-types/volume-operations';
 import { distributionPath, withPinnedImage } from '#services/shared/service-spec/pinned-image';
 import { type Agreed, requireAgreed } from '../../model/consent.ts';
-import { get, hasStatus, post } from './api.ts';
+import { get, post } from './api.ts';
 
 /** The leader writes objects too, for example during a rollout. */
 const attemptsMax = 3;
@@ -51,10 +51,7 @@ async function withCheck(
   if (discards.length === 0) return warnings;
   const Paths = discards.map(({ Detail }) => Detail);
   const body = { Paths, Tasks: discards[0]?.Tasks };
-  await post(`/shoal/v1/anonymous-volumes/accept?service=${id}`, body).catch((error: unknown) => {
-    // An older leader cannot store the consent, and the next change asks again.
-    if (!hasStatus(error, 501)) throw error;
-  });
+  await post(`/shoal/v1/anonymous-volumes/accept?service=${id}`, body);
   return warnings;
 }
 

@@ -41,7 +41,7 @@ function cacheLine(path: string): string {
 }
 
 function copyText({ Copy, Hostname }: Discard, count: number): string {
-  if (Copy === '') return `Node ${Hostname} is too old to set them aside`;
+  if (Copy === '') return `Node ${Hostname} runs no shoald, and cannot set them aside`;
   const which = count > 1 ? '"shoal volume ls" shows the copies, and ' : '';
   return (
     `The present files are set aside for ${discardedKeptDays} days: ${which}` +
@@ -53,7 +53,7 @@ function discardFinding(
   { after }: ServiceChange,
   Name: string,
   discards: readonly [Discard, ...Discard[]],
-  { StoresConsent, Tasks }: AnonymousVolumesJson,
+  { Tasks }: AnonymousVolumesJson,
 ): Finding {
   const first = discards.find(({ Written }) => Written) ?? discards[0];
   const { Path, Hostname, Written } = first;
@@ -72,8 +72,7 @@ function discardFinding(
   return {
     // The consent to a removal is not stored.
     Kind: after ? 'files-discarded' : 'files-removed',
-    // A doubt that no consent can settle would stop each deployment during an upgrade.
-    Harm: Written ? 'data' : StoresConsent ? 'unknown' : 'none',
+    Harm: Written ? 'data' : 'unknown',
     Name,
     Detail: Path,
     Text: `service ${Name} ${files}: ${fate}`,
@@ -113,7 +112,7 @@ function imageFindings(
   return [...bypassed, ...unchecked, ...advice];
 }
 
-/** Undefined if the daemon is too old for the check, or it or a proxy refuses. */
+/** Undefined if the daemon is Docker's, or it or a proxy refuses. */
 function check(client: Api, change: ServiceChange): Promise<AnonymousVolumesJson | undefined> {
   const { before, after: body, headers = {} } = change;
   const query = { service: before?.ID, remove: body === undefined };
@@ -169,7 +168,7 @@ export async function storeConsent(client: Api, findings: readonly Finding[]): P
   const agreed = findings.filter(({ Kind, Harm }) => Kind === 'files-discarded' && Harm !== 'none');
   for (const [service, ofService] of Map.groupBy(agreed, ({ Name }) => Name)) {
     const body = { Paths: ofService.map(({ Detail }) => Detail), Tasks: ofService[0]?.Tasks };
-    // An older leader cannot store it, and the next change asks again.
+    // If a proxy does not pass this on, the next change asks again.
     await unlessRefused(
       writeOnce(() => client.post(`${route}/accept`, { query: { service }, body })),
       404,

@@ -4,11 +4,11 @@
  * for a reason, and nothing of it remains. Drills end, never overlap, and run only in copies.
  */
 import type { Random } from '#lib/random';
+import { isBeingRemoved, stackCopies } from '#manager/model/stack-copies';
 import type { Change, ReadTx } from '#manager/state/store/types';
 import { stackLabel } from '#model/access/roles';
 import { msOfTimestamp } from '#model/base/time';
 import { copyLabel } from '#model/copies/names';
-import { isBeingRemoved, stackCopies } from '#model/copies/record';
 import { isBetweenRuns } from '#model/schedule/status';
 import { openOperations, volumeOperations } from '#model/volumes/operations';
 import {

@@ -1,10 +1,10 @@
 /** Follows who has made each object and volume: a copy of a stack, or a user outside all copies. */
 import { isDeepStrictEqual } from 'node:util';
 import type { ContainerRequest } from '#machine/runtime/types';
+import { isBeingRemoved, stackCopies } from '#manager/model/stack-copies';
 import { allRecords } from '#manager/state/places/records';
 import type { Change, ReadTx } from '#manager/state/store/types';
 import { stackOf } from '#model/access/roles';
-import { isBeingRemoved, stackCopies } from '#model/copies/record';
 import { volumeOperations } from '#model/volumes/operations';
 import { replicaVolumes } from '#model/volumes/replica-volumes';
 import { trackedVolumes } from '#model/volumes/tracked';

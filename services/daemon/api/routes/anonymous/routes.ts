@@ -5,8 +5,7 @@ import { anonymousVolumeName } from '#machine/volumes/anonymous/anonymous-volume
 import type { ReadTx } from '#manager/state/store/types';
 import { deepEqual } from '#model/base/equal';
 import { isWanted } from '#model/base/task-state';
-import { olderManagers } from '#model/checks/levels/managers';
-import { supports } from '#model/levels/nodes';
+import { runsShoald } from '#model/levels/nodes';
 import { attachmentsOf } from '#model/network/network';
 import { hostnameOf } from '#model/node/basics';
 import { withPlainSettings } from '#model/settings/spelling';
@@ -17,7 +16,7 @@ import { serviceSpec } from '../../convert/spec/service-spec.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { bodyJsonLimits } from '../../limits.ts';
 import { requiredJson } from '../body.ts';
-import { callOptions, olderLeader } from '../cluster/control.ts';
+import { callOptions } from '../cluster/control.ts';
 import { resolveService } from '../cluster/resolve.ts';
 import { asJson, type RouteDeps, type Routes, route } from '../deps.ts';
 import { readFields } from '../volume-operations/calls.ts';
@@ -57,7 +56,7 @@ async function filesOf(
   signal: AbortSignal,
 ) {
   const node = view.node.get(task.nodeId);
-  const isAble = supports(node, 'writtenFiles');
+  const isAble = runsShoald(node);
   const ask = async (): Promise<readonly string[] | undefined> => {
     if (!isAble || node?.status?.state !== NodeStatusState.READY) return undefined;
     const agent = deps.backend.agentOf(task.nodeId);
@@ -74,7 +73,7 @@ async function filesOf(
     Hostname: node ? hostnameOf(node) : task.nodeId,
     // Otherwise that is not known.
     Written: written.includes(path),
-    // The name under which the node sets the files aside; empty if it is too old for that.
+    // The name under which the node sets the files aside; empty for a Docker Engine.
     Copy: isAble ? anonymousVolumeName(task.id, path) : '',
   }));
 }
@@ -133,7 +132,8 @@ export async function checkChange(deps: RouteDeps, request: ApiRequest) {
     Discards: ofTasks.flat(),
     // A consent covers these and later tasks.
     Tasks: tasks.map((task) => task.id),
-    StoresConsent: olderManagers(view, 'writtenFiles').length === 0,
+    // Only clients of 0.7.0 read it. Without it, they would not ask about files that may exist.
+    StoresConsent: true,
   };
 }
 
@@ -142,9 +142,7 @@ async function accept({ backend }: RouteDeps, request: ApiRequest) {
   const body = await readFields(request, ['Paths', 'Tasks']);
   const { id } = await resolveService(control, request, request.text('service'));
   const consent = { serviceId: id, paths: body.texts('Paths'), taskIds: body.texts('Tasks') };
-  const { consents } = await control
-    .acceptDiscards(consent, callOptions(request))
-    .catch(olderLeader('that cannot store this consent'));
+  const { consents } = await control.acceptDiscards(consent, callOptions(request));
   return { Paths: consents.map(({ path }) => path) };
 }
 

@@ -14,7 +14,6 @@ import { backupJson, storedFileJson } from '../../convert/backups.ts';
 import { type Answer, fileStream, jsonLine, jsonType } from '../../http/answer.ts';
 import type { Chunk } from '../../http/raw-connection.ts';
 import type { ApiRequest } from '../../http/request.ts';
-import { olderLeader } from '../cluster/control.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { repositoryCallOptions } from '../volume-operations/calls.ts';
 
@@ -47,8 +46,7 @@ async function withBackup(
   const find = (isDryRun: boolean): Promise<GetBackupResponse> =>
     backend.swarm
       .control()
-      .getBackup({ ...wantedOf(request), isDryRun }, repositoryCallOptions(request))
-      .catch(olderLeader('that cannot read single files of a backup'));
+      .getBackup({ ...wantedOf(request), isDryRun }, repositoryCallOptions(request));
   const { backup = Backup.create(), root, notes } = await find(false);
   const access = accessOf(backend.swarm.localStore().view, backup.target);
   const read: FileSource['read'] = (args) => backend.restic.read(access, args, request.signal);

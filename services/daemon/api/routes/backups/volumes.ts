@@ -1,7 +1,6 @@
 /** `/shoal/v1/backups`: lists, makes and restores the backups in the targets. */
 
 import { parseRfc3339 } from '#model/base/time';
-import { requireOfManagers } from '#model/checks/levels/managers';
 import type { Timestamp } from '#proto/gen/google';
 import { ListBackupsRequest, RestoreBackupRequest, RunBackupRequest } from '#proto/gen/swarm';
 import type { BackupRunJson, BackupsJson } from '#services/shared/api-types/backups';
@@ -78,10 +77,6 @@ async function restore(
   if (isInto && body.has('NewName')) throw invalidJson('Into', 'send either Into or NewName');
   if (isCopy && body.flag('Together')) {
     throw invalidJson('Together', 'NewName and Into take one volume');
-  }
-  if (isInto) {
-    const what = 'cannot restore into another volume';
-    requireOfManagers(backend.swarm.localStore().view, 'restoresInto', what);
   }
   const query = RestoreBackupRequest.create({
     volumeName: request.param('name'),

@@ -138,9 +138,9 @@ test('a listed task of a removed node, or no archive for all tasks → the read 
   }
 });
 
-test('a node of the previous release → the manager searches its lines', async (t) => {
+test('a Docker Engine → the manager searches its lines', async (t) => {
   const { site, store, text } = await startWorld(t);
-  await site.setLevel(ownLevel - 1);
+  await site.setLevel(0);
   const { ID } = await site.post('/services/create', serviceOf('shop', 'web'));
   const task = await store.update((tx) =>
     tx.create(
@@ -153,7 +153,7 @@ test('a node of the previous release → the manager searches its lines', async 
   site.api.backend.agents.set(workerId, old.client);
   const answer = await text(shop('&grep=<b&context=1&tail=1'));
   assert.equal(linesIn(answer), 'a b c');
-  assert.match(answer, /earlier tasks on node w1, which runs a version before 0.7.0/);
+  assert.match(answer, /earlier tasks on node w1, which is a Docker Engine/);
 });
 
 test('NATS → fills what nodes lack, without a line twice; an erasure empties both', async (t) => {

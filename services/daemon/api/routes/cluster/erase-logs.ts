@@ -11,7 +11,7 @@ import { keptSinceMs, removedNodes } from '../../logs/coverage.ts';
 import { eraseDeadlineMs } from '../../logs/limits.ts';
 import { hostnameOf, survey, whyNoHistory } from '../../logs/survey.ts';
 import { asJson, type RouteDeps, type Routes, route } from '../deps.ts';
-import { callOptions, listNodes, olderLeader } from './control.ts';
+import { callOptions, listNodes } from './control.ts';
 import { resolveService } from './resolve.ts';
 
 type Place = ErasedLogsJson['Places'][number];
@@ -105,9 +105,7 @@ async function eraseLogs(deps: RouteDeps, request: ApiRequest): Promise<ErasedLo
   const nodes = (await listNodes(control, request)).filter(({ description }) => description);
   const empty = new Set(existing ? [] : await requireLogs(deps, request, nodes, wanted));
   const service = existing?.spec?.annotations?.name ?? wanted;
-  const added = await control
-    .addLogErasure({ service }, callOptions(request))
-    .catch(olderLeader('that cannot erase logs'));
+  const added = await control.addLogErasure({ service }, callOptions(request));
   const erasure = must(added.erasure, 'the leader returns what it has stored');
   const onNodes = await mapInBatches(nodes, (node) =>
     eraseOnNode(deps, node, erasure, !empty.has(node)),

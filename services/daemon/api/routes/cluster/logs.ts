@@ -4,7 +4,7 @@ import { invalid, isShoalError, ShoalError } from '#lib/errors';
 import type { LogQuery } from '#machine/runtime/types';
 import { stackLabel } from '#model/access/roles';
 import { msOfTimestamp } from '#model/base/time';
-import { supports } from '#model/levels/nodes';
+import { runsShoald } from '#model/levels/nodes';
 import { searchedHeader } from '#model/logging/answers';
 import { hasReadableLog, unreadableLogText } from '#model/logging/log-driver';
 import { Search } from '#model/logging/search';
@@ -88,8 +88,7 @@ function openLogs(
   const logs = new ClusterLogs(query, {
     ...{ clock, random, agentOf: (id) => backend.agentOf(id) },
     archive: backend.archive && shownArchive(backend.archive, search, erasures ?? []),
-    searchFor: (id) =>
-      search && (supports(view()?.node.get(id), 'logHistory') ? undefined : search),
+    searchFor: (id) => search && (runsShoald(view()?.node.get(id)) ? undefined : search),
   });
   if ((query.serviceId ?? query.stack) !== undefined) watchCommits(backend, request, logs);
   return logs;
@@ -227,7 +226,7 @@ async function removedServiceLogs(
   if (logs.query.hasEarlier) {
     // As earlier tasks, they bring the name of their service.
     const nodes = deps.backend.swarm.localStore().view.node;
-    const listed = tasks.filter(({ nodeId }) => !supports(nodes.get(nodeId), 'logHistory'));
+    const listed = tasks.filter(({ nodeId }) => !runsShoald(nodes.get(nodeId)));
     const ofService = { listed, serviceName: wanted, serviceIds: [wanted] };
     const ofTask = taskIdPattern.test(wanted) ? { listed, taskPrefix: wanted } : undefined;
     const earlier = await startWithEarlier(deps, request, logs, [ofService, ofTask]);

@@ -9,7 +9,7 @@ import { settle } from '#lib/testing/fake-clock';
 import type { AccessLogs } from '#machine/logs/access-logs';
 import { openAccessLogs, sentLine } from '#machine/logs/testing/access-logs';
 import { stackLabel } from '#model/access/roles';
-import { oldestLevel, ownLevel } from '#model/levels/table';
+import { ownLevel } from '#model/levels/table';
 import { AgentService } from '#proto/gen/shoal';
 import { Annotations, NodeDescription, NodeRole, ServiceSpec } from '#proto/gen/swarm';
 import { Site, serviceOf } from '../../access/testing/site.ts';
@@ -43,14 +43,13 @@ class Swarm {
     t.after(() => site.stop());
   }
 
-  async addSilentNode(name: string, level = ownLevel): Promise<void> {
+  async addSilentNode(name: string): Promise<void> {
     const node = makeNode(`${name}id`, name, NodeRole.WORKER);
-    const description = NodeDescription.create({ ...node.description, level });
+    const description = NodeDescription.create({ ...node.description, level: ownLevel });
     await this.site.api.backend.store.update((tx) => tx.create('node', { ...node, description }));
   }
 
-  /** A node of the previous release has no filter but that for the host, which these tests omit. */
-  async addNode(name: string, level = ownLevel): Promise<LoggingNode> {
+  async addNode(name: string): Promise<LoggingNode> {
     const { clock, api } = this.site;
     const { delays } = this;
     const { logs } = await openAccessLogs(this.#t, clock);
@@ -68,13 +67,12 @@ class Swarm {
         this.#reading.delete(query);
         query.onCaughtUp?.(time);
       };
-      const filter = level === ownLevel ? query.filter : undefined;
-      return counted(id, logs.read(id, { ...query, filter, onCaughtUp }, signal));
+      return counted(id, logs.read(id, { ...query, onCaughtUp }, signal));
     };
     const link = new LocalLink(peer, clock);
     const handlers = routeLogCalls({ clock, accessLogs: { read } });
     api.backend.agents.set(`${name}id`, link.client(AgentService, handlers));
-    await this.addSilentNode(name, level);
+    await this.addSilentNode(name);
     const add = (line: string): Promise<void> => {
       logs.add([line]);
       clock.advance(1);
@@ -169,29 +167,27 @@ test('route logs: two nodes and services → merged by time; tail, since and hos
   );
 });
 
-for (const level of [ownLevel, oldestLevel]) {
-  test(`route logs: status and slowerThan, a node of level ${level} → the tail counts matches`, async (t) => {
-    const swarm = new Swarm(t, await Site.start());
-    const [a, b] = [await swarm.addNode('a'), await swarm.addNode('b', level)];
-    const shop = await swarm.addService('shop', 'shop.test');
-    await a.answer(shop, 500, 1);
-    await b.answer(shop, 502, 2000);
-    await a.answer(shop, 404, 2000);
-    await b.answer(shop, 503, 1000);
-    for (const node of [a, b, a, b]) await node.answer(shop, 200, 1);
-    assert.deepEqual(await swarm.paths('status=5xx&tail=2'), ['/502-2000', '/503-1000']);
-    assert.deepEqual([a.sent(), b.sent()], [1, level === ownLevel ? 2 : 4]);
-    assert.deepEqual(await swarm.paths('status=404,500'), ['/500-1', '/404-2000']);
-    assert.deepEqual(await swarm.paths('slowerThan=1s'), ['/502-2000', '/404-2000']);
-    assert.deepEqual(await swarm.paths('status=5xx&slowerThan=1s&host=shop.test'), ['/502-2000']);
+test('route logs: status and slowerThan → the tail counts matches', async (t) => {
+  const swarm = new Swarm(t, await Site.start());
+  const [a, b] = [await swarm.addNode('a'), await swarm.addNode('b')];
+  const shop = await swarm.addService('shop', 'shop.test');
+  await a.answer(shop, 500, 1);
+  await b.answer(shop, 502, 2000);
+  await a.answer(shop, 404, 2000);
+  await b.answer(shop, 503, 1000);
+  for (const node of [a, b, a, b]) await node.answer(shop, 200, 1);
+  assert.deepEqual(await swarm.paths('status=5xx&tail=2'), ['/502-2000', '/503-1000']);
+  assert.deepEqual([a.sent(), b.sent()], [1, 2]);
+  assert.deepEqual(await swarm.paths('status=404,500'), ['/500-1', '/404-2000']);
+  assert.deepEqual(await swarm.paths('slowerThan=1s'), ['/502-2000', '/404-2000']);
+  assert.deepEqual(await swarm.paths('status=5xx&slowerThan=1s&host=shop.test'), ['/502-2000']);
 
-    const sam = await swarm.site.user('sam', 'viewer');
-    const until = swarm.follow(await sam.open(`GET ${path}?follow=1&tail=1&status=5xx`));
-    await until('/503-1000');
-    for (const status of [200, 504]) await b.answer(shop, status, 1);
-    assert.deepEqual(await until('/504-1'), ['/503-1000', '/504-1']);
-  });
-}
+  const sam = await swarm.site.user('sam', 'viewer');
+  const until = swarm.follow(await sam.open(`GET ${path}?follow=1&tail=1&status=5xx`));
+  await until('/503-1000');
+  for (const status of [200, 504]) await b.answer(shop, status, 1);
+  assert.deepEqual(await until('/504-1'), ['/503-1000', '/504-1']);
+});
 
 test('route logs: a search takes 10 s → other nodes wait for it, and the tail has the newest match', async (t) => {
   for (const [isSameNode, tail, expected] of [

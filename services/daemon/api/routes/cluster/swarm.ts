@@ -13,7 +13,6 @@ import { type ApiRequest, versionParam } from '../../http/request.ts';
 import { readBody, requiredJson } from '../body.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { type Control, callOptions } from './control.ts';
-import { refuseNewerSettings } from './policy.ts';
 
 function availabilityOf(body: Reader): string {
   const value = body.text('Availability').toLowerCase();
@@ -133,7 +132,6 @@ async function update(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
       managerUnlockKey: request.flag('rotateManagerUnlockKey'),
     }),
   };
-  await refuseNewerSettings(control, request, query.spec, cluster.spec);
   await control.updateCluster(query, callOptions(request));
   return empty();
 }

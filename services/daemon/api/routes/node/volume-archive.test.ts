@@ -5,18 +5,9 @@ import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
 import { LocalLink } from '#lib/rpc/testing/local-link';
 import type { ArchivePart } from '#machine/volumes/volume-archives';
+import { ownLevel } from '#model/levels/table';
 import { AgentService } from '#proto/gen/shoal';
-import {
-  ContainerSpec,
-  Mount,
-  MountType,
-  NodeDescription,
-  NodeVolume,
-  Task,
-  TaskSpec,
-  TaskState,
-  TaskStatus,
-} from '#proto/gen/swarm';
+import { NodeDescription, NodeVolume } from '#proto/gen/swarm';
 import type { Backend } from '../../backend.ts';
 import { Harness } from '../../testing/harness.ts';
 import { managerId, workerId } from '../../testing/objects.ts';
@@ -54,13 +45,17 @@ describe('volume archives', () => {
     await backend.store.update((tx) => {
       const node = must(tx.node.get(workerId), 'the worker exists');
       const volumes = [NodeVolume.create({ name: 'db' })];
-      const description = NodeDescription.create({ ...node.description, volumes, level: 6 });
+      const description = NodeDescription.create({ ...node.description, volumes, level: ownLevel });
       tx.update('node', { ...node, description });
     });
     backend.volumeArchives = archivesOn('m1');
     const peer = { role: 'manager', nodeId: 'm1', organization: '', address: '' } as const;
     const link = new LocalLink(peer, harness.clock);
-    backend.agents.set(workerId, link.client(AgentService, archiveCalls(archivesOn('w1'))));
+    const worker = link.client(AgentService, {
+      ...archiveCalls(archivesOn('w1')),
+      inspectVolume: async ({ name }) => ({ json: name === 'db' ? '{}' : '' }),
+    });
+    backend.agents.set(workerId, worker);
     backend.agents.set(managerId, link.client(AgentService, archiveCalls(archivesOn('m1'))));
   });
   beforeEach(() => seen.splice(0));
@@ -86,19 +81,6 @@ describe('volume archives', () => {
     assert.deepEqual([status, seen], [404, []]);
     assert.match(text, /volume db is on w1: add --node w1, or --node self/);
     assert.equal((await harness.call('GET', archive('db', '?node=self'))).text, 'db of m1');
-  });
-
-  test('restore: a task of an older node runs with the volume → `force` is not enough', async () => {
-    const { store } = harness.backend;
-    const mounts = [Mount.create({ type: MountType.VOLUME, source: 'live' })];
-    const spec = TaskSpec.create({ container: ContainerSpec.create({ mounts }) });
-    const status = TaskStatus.create({ state: TaskState.RUNNING });
-    const task = { id: 't9', nodeId: workerId, desiredState: TaskState.RUNNING, spec, status };
-    await store.update((tx) => tx.create('task', Task.create(task)));
-    const put = (query: string) => harness.call('PUT', archive('live', query), { raw: 'tar' });
-    assert.match((await put('?node=w1&force=1')).text, /volume is in use.*--yes/);
-    assert.deepEqual(seen, []);
-    assert.equal((await put('?node=w1&force=1&in-use=1')).status, 200);
   });
 
   test('restore: → the archive arrives here or at the other node, in parts', async () => {

@@ -2,13 +2,9 @@
 
 import { isShoalError, ShoalError } from '#lib/errors';
 import type { Client } from '#lib/rpc/types';
-import { inUseRefusal, type VolumeArchives } from '#machine/volumes/volume-archives';
-import { taskName } from '#model/base/task-name';
-import { isRunning } from '#model/base/task-state';
-import { lacks } from '#model/levels/nodes';
+import type { VolumeArchives } from '#machine/volumes/volume-archives';
 import { hostnameOf } from '#model/node/basics';
 import { reportedVolume } from '#model/volumes/report';
-import { mountedNames } from '#model/volumes/users';
 import {
   type AgentService,
   createBackupVolumeRequest,
@@ -22,7 +18,7 @@ import { type Answer, empty, fileStream, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
 import { controlDeadlineMs } from '../../limits.ts';
 import { sendArchive } from '../../tasks/send-archive.ts';
-import { listNodes, listTasks } from '../cluster/control.ts';
+import { listNodes } from '../cluster/control.ts';
 import { type RouteDeps, type Routes, route } from '../deps.ts';
 import { withUpload } from '../upload.ts';
 import { describeVolume } from './volume-facts.ts';
@@ -54,18 +50,6 @@ async function notesOnSecondCopy(
     `${name} is a new volume on ${request.text('node')}. The volume of that name on ` +
       `${owners.map(hostnameOf).join(', ')} has not changed`,
   ];
-}
-
-/** An older node takes `force` for consent to replace the files of its running tasks. */
-async function refuseRunningTasks(
-  { backend }: RouteDeps,
-  request: ApiRequest,
-  node: Node,
-): Promise<void> {
-  const name = request.param('name');
-  const tasks = await listTasks(backend.swarm.control(), request, { nodeIds: [node.id] });
-  const users = tasks.filter((task) => isRunning(task) && mountedNames(task, node).includes(name));
-  if (users.length > 0) throw inUseRefusal(name, users.map(taskName));
 }
 
 function remoteArchives(agent: Client<typeof AgentService>): Archives {
@@ -121,24 +105,10 @@ async function restore(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   const wanted = { name: request.param('name'), force, allowsUsers };
   return withUpload(request, async (archive) => {
     const node = await nodeOfVolume(deps, request, 'write');
-    if (node !== undefined && !allowsUsers && lacks(node, 'volumeLookups')) {
-      await refuseRunningTasks(deps, request, node);
-    }
     const notes = await notesOnSecondCopy(deps, request, node);
     const own = await archivesOf(deps, node).restore(wanted, archive, request.signal);
     return json({ Notes: [...own, ...notes] });
   });
-}
-
-function olderNode(name: string, node: Node) {
-  return (error: unknown): never => {
-    if (!isShoalError(error, 'unimplemented')) throw error;
-    throw new ShoalError(
-      'failed_precondition',
-      `cannot inspect volume ${name}: node ${hostnameOf(node)} or the leader runs an older ` +
-        `version. Upgrade it, or run "shoal volume inspect" on that node`,
-    );
-  };
 }
 
 /** Only admins see the options, and what a plugin says: both may have the password of a share. */
@@ -151,8 +121,7 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   if (user !== undefined && !seesVolume(user, name)) throw missing;
   const answer = await backend
     .agentOf(node.id)
-    .inspectVolume({ name }, { signal: request.signal, deadlineMs: controlDeadlineMs })
-    .catch(olderNode(name, node));
+    .inspectVolume({ name }, { signal: request.signal, deadlineMs: controlDeadlineMs });
   if (answer.json === '') throw missing;
   const volume: VolumeJson = JSON.parse(answer.json);
   const hidden = { Options: null, ...(volume.Driver !== 'local' && { Status: undefined }) };

@@ -1,6 +1,6 @@
 /** Finds the node of the volume that a request names. It never chooses between several. */
 import { isShoalError, ShoalError } from '#lib/errors';
-import { isDockerEngine, supports } from '#model/levels/nodes';
+import { isDockerEngine, runsShoald } from '#model/levels/nodes';
 import { hostnameOf, isDown } from '#model/node/basics';
 import { BlockedVolumes } from '#model/volumes/blocked';
 import { reportedVolume } from '#model/volumes/report';
@@ -38,15 +38,13 @@ async function hasVolume(
 ): Promise<boolean | undefined> {
   const isReported = reportedVolume(node, name) !== undefined;
   if (isDown(node) || isDockerEngine(node)) return isReported || undefined;
-  const byReport = isReported || (node.description?.hasUnlistedVolumes ? undefined : false);
-  if (!supports(node, 'volumeLookups')) return byReport;
+  if (!runsShoald(node)) return false;
   try {
     const options = { signal, deadlineMs: lookupDeadlineMs };
     return (await backend.agentOf(node.id).inspectVolume({ name }, options)).json !== '';
   } catch (error) {
     if (!isShoalError(error) || signal.aborted) throw error;
-    // An older leader does not pass the call on.
-    return error.code === 'unimplemented' ? byReport : isReported || undefined;
+    return isReported || undefined;
   }
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
-import { stackCopies } from '#model/copies/record';
+import { stackCopies } from '#manager/model/stack-copies';
 import { ownLevel } from '#model/levels/table';
 import { putOperation } from '#model/volumes/operations';
 import { StackCopyPhase, VolumeOperation, VolumeOperationPhase } from '#proto/gen/swarm';

@@ -2,10 +2,9 @@
 import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Finding } from '#model/base/finding';
-import { lacks } from '#model/levels/nodes';
 import { anonymousPathsIn, writtenPathsIn } from '#model/volumes/anonymous';
 import { asDrained, endingTasks, leftFiles } from '#model/volumes/left-files';
-import { type Node, NodeRole, type Service, type Task } from '#proto/gen/swarm';
+import type { Node, Service, Task } from '#proto/gen/swarm';
 import type { ApiRequest } from '../../http/request.ts';
 import type { RouteDeps } from '../deps.ts';
 
@@ -13,18 +12,15 @@ import type { RouteDeps } from '../deps.ts';
 const answerMsMax = 10_000;
 const callsMax = 8;
 
-/** Undefined while a manager of version 0.6.0 may lead, under which no replica waits for a folder. */
 export async function previewFindings(
   { backend }: RouteDeps,
   request: ApiRequest,
   node: Node,
-): Promise<Finding[] | undefined> {
+): Promise<Finding[]> {
   const volumes = request.text('volumes') || 'move';
   if (!['move', 'keep', 'plain'].includes(volumes))
     throw new ShoalError('invalid_argument', 'volumes must be "move", "keep" or "plain"');
   const { view } = backend.swarm.localStore();
-  if (view.node.all().some((one) => one.role === NodeRole.MANAGER && lacks(one, 'folderWaits')))
-    return undefined;
   const drained = asDrained(node, volumes);
   const calls = new Limiter(callsMax);
   let isSilent = false;

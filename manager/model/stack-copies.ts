@@ -1,10 +1,10 @@
 /** The records of copies of stacks, and the objects that they own. */
 
 import { ShoalError } from '#lib/errors';
+import { stackOf } from '#model/access/roles';
+import { refusedAs } from '#model/reasons/refusals';
+import { type ResourceLookup, type ResourceView, StoredKind } from '#model/stored/stored-kind';
 import { type Annotations, StackCopy, StackCopyPhase } from '#proto/gen/swarm';
-import { stackOf } from '../access/roles.ts';
-import { refusedAs } from '../reasons/refusals.ts';
-import { type ResourceLookup, type ResourceView, StoredKind } from '../stored/stored-kind.ts';
 
 /** The key is the name of the copy. */
 export const stackCopies = new StoredKind('shoal.stack-copy', StackCopy);
