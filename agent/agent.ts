@@ -344,17 +344,16 @@ export class Agent {
       ...deps,
       send: (updates, signal) => this.#session.report(updates, signal),
     });
-    const dependencies = this.#dependencies;
     const worker = new Worker({
       ...deps,
       ...executors,
-      ...{ file, reporter, dependencies },
+      ...{ file, reporter, dependencies: this.#dependencies },
       marker: await openBootMarker(this.#options.execRoot, deps),
       tables: this.tables,
       describeNode: () => this.description,
       isRefused: () => this.#session.wasRefused,
     });
-    await dependencies.load();
+    await this.#dependencies.load();
     worker.start();
     return { networks, executor: executors.containers, reporter, worker };
   }
@@ -459,6 +458,7 @@ export class Agent {
         ...this.#deps,
         tables: this.tables,
         edge: this.edge,
+        dependencies: this.#dependencies,
         oneOffUsers: this.#oneOffUsers,
         networks: () => this.networks,
         tasks: () => this.tasks(),

@@ -13,6 +13,7 @@ import { tagCalls } from '../images/tag-calls.ts';
 import { taskImageCalls } from '../images/task-images.ts';
 import { historyCalls } from '../logs/history-calls.ts';
 import { logCalls } from '../logs/log-calls.ts';
+import type { DependencyStore } from '../secrets/dependency-store.ts';
 import type { NodeTables } from '../tables/tables.ts';
 import type { OneOffUsers } from '../task/executor/one-off-users.ts';
 import type { AgentDeps } from '../types.ts';
@@ -29,6 +30,7 @@ export interface ManagerCallsDeps extends AgentDeps {
   readonly runtime: Runtime;
   readonly tables: NodeTables;
   readonly edge: Pick<NodeEdge, 'serve'>;
+  readonly dependencies: Pick<DependencyStore, 'maskOf'>;
   readonly oneOffUsers: OneOffUsers;
   readonly networks: () => ContainerNetworks | undefined;
   readonly tasks: () => readonly AssignedTask[];
@@ -45,6 +47,10 @@ export function managerCalls(
     deps.tasks().some(({ task, status }) => task.id === taskId && !isTerminal(status.state));
   const hasBindSource = async (path: string): Promise<boolean> =>
     (await deps.disk.stat((await volumes.binds.resolve(path)).source)) !== undefined;
+  const maskOf = (taskId: string) => {
+    const found = deps.tasks().find(({ task }) => task.id === taskId);
+    return found && deps.dependencies.maskOf(found.task);
+  };
   const network: TaskCallsDeps['network'] = { find: (id) => deps.networks()?.find(id) };
   return {
     ...deps.daemonCalls,
@@ -55,7 +61,7 @@ export function managerCalls(
       disk: deps.disk,
       hasBindSource,
     }),
-    ...workCalls(volumeWork, deps.clock),
+    ...workCalls(volumeWork, deps.clock, maskOf),
     ...transferCalls(volumeWork, deps.clock),
     ...imageCalls(deps.runtime.content, deps.clock),
     ...tagCalls(deps.runtime, deps.clock),

@@ -5,7 +5,7 @@
 
 import { posix } from 'node:path';
 import { isShoalError, ShoalError } from '#lib/errors';
-import { Mask } from '#lib/text/mask';
+import type { Mask } from '#lib/text/mask';
 import type { SecretFile } from '#machine/containers/secret-files';
 import { msOfTimestamp } from '#model/base/time';
 import { templateDriver } from '#model/checks/data';
@@ -13,7 +13,7 @@ import { archivesOf, carriedOf, piecesOf } from '#model/files/carried';
 import { hasVariables } from '#model/secrets/decrypted';
 import { secretEntries } from '#model/secrets/entries';
 import { secretVariablesOf } from '#model/secrets/env';
-import { maskableTexts } from '#model/secrets/mask';
+import { maskOf } from '#model/secrets/mask';
 import { type DataSources, expandData, type TemplateContext } from '#model/templates/expand';
 import type {
   Assignment,
@@ -47,6 +47,8 @@ export class DependencyStore {
   readonly #saved: SavedDependencies | undefined;
   readonly #secrets = new Map<string, Secret>();
   readonly #configs = new Map<string, Config>();
+  /** Each health check needs one. */
+  #masks = new WeakMap<Task, Mask>();
   #isChanged = false;
   #saving: Promise<void> = Promise.resolve();
 
@@ -90,6 +92,7 @@ export class DependencyStore {
 
   putSecret(secret: Secret): void {
     this.#secrets.set(secret.id, secret);
+    this.#masks = new WeakMap();
     this.#isChanged = true;
   }
 
@@ -136,12 +139,12 @@ export class DependencyStore {
     return [...secrets, ...configs];
   }
 
-  /** Hides the secrets of the task in a text that it has written. */
-  masked({ id, spec, serviceAnnotations }: Task, text: string): string {
-    const secrets = (spec?.container?.secrets ?? []).flatMap(({ secretId }) =>
-      maskableTexts(this.#find(secretId, id)),
-    );
-    return new Mask(secrets, [serviceAnnotations?.name ?? '']).apply(text);
+  /** For what the task prints. A node does not know the other services of the stack. */
+  maskOf(task: Task): Mask {
+    return this.#masks.getOrInsertComputed(task, ({ id, spec, serviceAnnotations }) => {
+      const specs = spec?.container ? [spec.container] : [];
+      return maskOf(specs, [serviceAnnotations?.name ?? ''], (secret) => this.#find(secret, id));
+    });
   }
 
   /** Joins the pieces of an archive of carried files. Throws like `filesOf`. */

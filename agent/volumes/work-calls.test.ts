@@ -4,9 +4,25 @@ import { nullLogger } from '#lib/log';
 import type { CallContext } from '#lib/rpc/types';
 import { abortable } from '#lib/signal';
 import { FakeClock } from '#lib/testing/fake-clock';
+import type { Mask } from '#lib/text/mask';
 import { db, facts, never, WorkNode, workOf } from '#machine/volumes/work/testing/work-node';
-import { createVolumeProgress, createVolumeWork, type VolumeProgress } from '#proto/gen/shoal';
+import {
+  CaptureVolumesRequestStep,
+  createCaptureVolumesRequest,
+  createVolumeProgress,
+  createVolumeWork,
+  type VolumeProgress,
+} from '#proto/gen/shoal';
+import {
+  ContainerSpec,
+  Secret,
+  SecretReference,
+  SecretSpec,
+  Task,
+  TaskSpec,
+} from '#proto/gen/swarm';
 import { VolumeReport } from '../description/volume-report.ts';
+import { DependencyStore } from '../secrets/dependency-store.ts';
 import { progressOf } from './progress.ts';
 import { workCalls } from './work-calls.ts';
 
@@ -14,7 +30,7 @@ const context = { signal: never } as CallContext;
 
 test('volume calls: a malformed id, name or list → refused before the disk is touched', async () => {
   const node = await WorkNode.boot();
-  const calls = workCalls(node.work, node.clock);
+  const calls = workCalls(node.work, node.clock, () => undefined);
   node.onDisk = () => assert.fail();
   for (const work of [
     undefined,
@@ -32,11 +48,53 @@ test('volume calls: a malformed id, name or list → refused before the disk is 
   }
 });
 
+test('backup command: it prints a secret across the cut, and a password → the error has masks', async () => {
+  const node = await WorkNode.boot({ rows: '1' });
+  await node.run('a');
+  node.runtime.container('a').program = {
+    process: (started) => {
+      started.write('stdout', `${'swordfish'.repeat(50)}-key`);
+      started.write('stderr', 'login with Sup3r-99 failed\n');
+      started.write('stdout', '-end\n');
+      started.end(1);
+    },
+  };
+  const store = new DependencyStore();
+  const data = Buffer.from(`${'swordfish'.repeat(50)}-key-end`);
+  store.putSecret(Secret.create({ id: 'key', spec: SecretSpec.create({ data }) }));
+  const secrets = [SecretReference.create({ secretId: 'key' })];
+  const container = ContainerSpec.create({ secrets, env: ['DB_PASSWORD=Sup3r-99'] });
+  const task = Task.create({ id: 'a', spec: TaskSpec.create({ container }) });
+  const fails = (mask: Mask | undefined, message: RegExp): Promise<void> => {
+    const request = createCaptureVolumesRequest({
+      work: createVolumeWork(workOf()),
+      step: CaptureVolumesRequestStep.PREPARE,
+      before: 'dump',
+      taskId: 'a',
+    });
+    const calls = workCalls(node.work, node.clock, () => mask);
+    return assert.rejects(Array.fromAsync(calls.captureVolumes(request, context)), { message });
+  };
+  await fails(store.maskOf(task), /in task a: \*\*\*$/);
+  node.runtime.container('a').program = {
+    process: (started) => {
+      started.write('stderr', 'login with Sup3r-99 failed\n');
+      started.end(1);
+    },
+  };
+  await fails(store.maskOf(task), /in task a: login with \*\*\* failed$/);
+  await fails(undefined, /in task a$/);
+});
+
 test('volume calls: the disk is full → the leader gets the reason', async () => {
   const node = await WorkNode.boot({});
   node.memory.capacityBytes = 0;
   await assert.rejects(
-    async () => workCalls(node.work, node.clock).fenceVolumes(createVolumeWork(workOf()), context),
+    async () =>
+      workCalls(node.work, node.clock, () => undefined).fenceVolumes(
+        createVolumeWork(workOf()),
+        context,
+      ),
     {
       code: 'resource_exhausted',
       message: /no space left/,

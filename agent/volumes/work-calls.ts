@@ -3,6 +3,7 @@ import type { Clock } from '#lib/clock';
 import { diskProblemOf, isSystemError } from '#lib/disk/problem';
 import { explain, ShoalError } from '#lib/errors';
 import type { Handlers } from '#lib/rpc/types';
+import type { Mask } from '#lib/text/mask';
 import { refuseMalformedVolume, refuseMalformedWork } from '#machine/volumes/work/rules';
 import type { Work } from '#machine/volumes/work/types';
 import type { CaptureRequest, VolumeWork } from '#machine/volumes/work/volume-work';
@@ -42,8 +43,11 @@ const steps: ReadonlyMap<CaptureVolumesRequestStep, CaptureRequest['step']> = ne
   [CaptureVolumesRequestStep.LIVE, 'live'],
 ]);
 
-export function workCalls(node: VolumeWork, clock: Clock): StepCalls & BackupCalls {
-  return { ...stepCalls(node), ...backupCalls(node, clock) };
+/** Undefined for a task that this node does not know. */
+type MaskOf = (taskId: string) => Mask | undefined;
+
+export function workCalls(node: VolumeWork, clock: Clock, maskOf: MaskOf): StepCalls & BackupCalls {
+  return { ...stepCalls(node), ...backupCalls(node, clock, maskOf) };
 }
 
 function stepCalls(node: VolumeWork): StepCalls {
@@ -74,7 +78,7 @@ function stepCalls(node: VolumeWork): StepCalls {
   };
 }
 
-function backupCalls(node: VolumeWork, clock: Clock): BackupCalls {
+function backupCalls(node: VolumeWork, clock: Clock, maskOf: MaskOf): BackupCalls {
   const stream = (signal: AbortSignal, run: ReportingWork): AsyncIterable<VolumeProgress> =>
     progressOf(clock, signal, (...args) => explained(run(...args)));
   return {
@@ -84,7 +88,8 @@ function backupCalls(node: VolumeWork, clock: Clock): BackupCalls {
         if (step === undefined)
           throw new ShoalError('unimplemented', `unknown step ${request.step}`);
         const work = refuseMalformedWork(request.work);
-        return { capturedAtMs: await node.capture(work, { ...request, step }, signal, onProgress) };
+        const wanted = { ...request, step, mask: maskOf(request.taskId) };
+        return { capturedAtMs: await node.capture(work, wanted, signal, onProgress) };
       }),
     uploadVolume: (request, context) =>
       stream(context.signal, async (signal, onProgress) => {

@@ -21,6 +21,7 @@ import { reasonCodeOf, statusFor } from '#model/reasons/task';
 import { restartPolicyOf } from '#model/service/defaults';
 import type { NodeCondition, Task, TaskStatus } from '#proto/gen/swarm';
 import { RestartPolicyRestartCondition, TaskState } from '#proto/gen/swarm';
+import type { DependencyStore } from '../secrets/dependency-store.ts';
 import type { NodeTables } from '../tables/tables.ts';
 import { Monitor } from '../task/monitor.ts';
 import type { ContainerView, HealthView, Step, StepKind, TaskFailure } from '../task/next-step.ts';
@@ -55,6 +56,7 @@ export interface RunnerDeps {
   startAtMs(): number;
   /** The network tables of this node. */
   readonly tables: Pick<NodeTables, 'setHealthy'>;
+  readonly dependencies: Pick<DependencyStore, 'maskOf'>;
   readonly diskWatch?: NodeDisk;
   onStatus(taskId: string, status: TaskStatus): void;
   /** The task was removed and nothing is left of it. */
@@ -426,6 +428,7 @@ export class Runner {
       this.#failing = { kind, sinceMs: now };
     }
     const isOver = !this.#deps.awaitsManagers() && now - this.#failing.sinceMs >= patienceMs(error);
+    if (kind === 'start') this.#deps.dependencies.maskOf(this.#task).applyToError(error);
     // The message may quote several lines of a program's output, but a status is a single line.
     const reason = { code: reasonCodeOf(error), detail: printable(messageOf(error)) };
     if (mayGiveUp && (isOver || !isTemporary(error))) {

@@ -71,3 +71,25 @@ test('masked writer: any pieces → the same output as for the whole text', asyn
   });
   await fc.assert(check, { seed: 1, numRuns: 50 });
 });
+
+test('masked: any secrets, also overlapping ones, and any cut → no character of one is left', async () => {
+  const secret = fc.stringMatching(/^[A-C]{4,9}$/);
+  const check = fc.property(fc.array(secret, { minLength: 1 }), fc.gen(), (secrets, draw) => {
+    const [first = '', second = first] = secrets;
+    // The third secret begins inside the first, and ends after it.
+    const mask = new Mask([...secrets, first.slice(-2) + second]);
+    const piece = fc.constantFrom(...secrets, first + second, ' é ', '\n', '-');
+    const text = draw(fc.array, piece).join('');
+    const others = (some: string): string => some.replace(/[A-C*]/g, '');
+    const charsMax = draw(fc.integer, { min: 1, max: 30 });
+    for (const [shown, whole] of [
+      [mask.apply(text), text],
+      [mask.tailOf(text, charsMax), text.slice(-charsMax)],
+    ] as const) {
+      assert.doesNotMatch(shown, /[A-C]/);
+      assert.equal(others(shown), others(whole));
+    }
+  });
+  await fc.assert(check, { seed: 1, numRuns: 50 });
+  assert.equal(masked('abcdefghi', ['abcdef', 'defghi']), '***');
+});

@@ -62,7 +62,6 @@ function partsOf(secret: string): string[] {
 }
 
 export class Mask {
-  /** The longest comes first. */
   readonly #forms: readonly string[];
 
   /**
@@ -71,16 +70,13 @@ export class Mask {
    */
   constructor(secrets: readonly string[], known: readonly string[] = []) {
     // Passwords are short, and must not lose their place to the lines of a large file.
-    const parts = secrets
+    const parts = [...new Set(secrets)]
       .toSorted((a, b) => a.length - b.length)
       .flatMap(partsOf)
       .slice(0, formsMax);
     const forms = new Set([...parts, ...parts.flatMap(spellingsOf), ...parts.flatMap(base64Of)]);
     const names = known.join('\0');
-    this.#forms = [...forms]
-      .filter((form) => !names.includes(form))
-      .slice(0, formsMax)
-      .sort((a, b) => b.length - a.length);
+    this.#forms = [...forms].filter((form) => !names.includes(form)).slice(0, formsMax);
   }
 
   /** A text loses its colours if they interrupt a secret. */
@@ -89,6 +85,12 @@ export class Mask {
     const plain = stripVTControlCharacters(shown);
     const again = plain === shown ? plain : this.#replace(plain);
     return again === plain ? shown : again;
+  }
+
+  /** The last `charsMax` characters without colours. A secret that the cut divides stays hidden. */
+  tailOf(text: string, charsMax: number): string {
+    const plain = stripVTControlCharacters(text);
+    return this.#replace(plain, Math.max(0, plain.length - charsMax));
   }
 
   /** Changes the messages of the error and of its causes. */
@@ -101,19 +103,36 @@ export class Mask {
     for (const one of [error.cause, ...inner]) this.applyToError(one);
   }
 
-  /** Whether the text ends with the beginning of a secret. */
+  /** Whether the text ends with a secret, or with the beginning of one. */
   mayContinue(text: string): boolean {
     const plain = stripVTControlCharacters(text);
     return this.#forms.some((form) => {
       const first = form.charAt(0);
-      let at = plain.indexOf(first, plain.length - form.length + 1);
+      let at = plain.indexOf(first, plain.length - form.length);
       while (at !== -1 && !form.startsWith(plain.slice(at))) at = plain.indexOf(first, at + 1);
       return at !== -1;
     });
   }
 
-  #replace(text: string): string {
-    return this.#forms.reduce((rest, form) => rest.replaceAll(form, '***'), text);
+  /** Secrets may overlap. Replacing one after the other would leave a part of the second. */
+  #replace(text: string, start = 0): string {
+    let hidden: Uint8Array | undefined;
+    for (const form of this.#forms) {
+      let end = 0;
+      for (let at = text.indexOf(form); at !== -1; at = text.indexOf(form, at + 1)) {
+        hidden ??= new Uint8Array(text.length + 1);
+        hidden.fill(1, Math.max(at, end), at + form.length);
+        end = at + form.length;
+      }
+    }
+    let shown = '';
+    let from = start;
+    for (let at = hidden?.indexOf(1, from) ?? -1; hidden && at !== -1;) {
+      shown += `${text.slice(from, at)}***`;
+      from = hidden.indexOf(0, at);
+      at = hidden.indexOf(1, from);
+    }
+    return shown + text.slice(from);
   }
 }
 

@@ -28,15 +28,22 @@ export function passwordsIn(name: string, value: string): string[] {
 }
 
 /**
- * Returns the values to mask. It leaves out one that is part of an `ordinary` text, such as `postgres`
- * beside that image: its mask would garble the output, and give the password away.
+ * Leaves out a password that is part of an `ordinary` text, such as `postgres` beside that image:
+ * its mask would garble the output, and give the password away.
  */
+export function unlessOrdinary(
+  passwords: readonly string[],
+  ordinary: readonly string[],
+): string[] {
+  const readable = ['password', 'token', ...ordinary].join('\0');
+  return passwords.filter((value) => !readable.includes(value));
+}
+
+/** Returns the values to mask. */
 export function passwordsAmong(
   variables: Iterable<readonly [name: string, value: string]>,
   ordinary: readonly string[],
 ): string[] {
-  const readable = ['password', 'token', ...ordinary].join('\0');
-  return [...variables]
-    .flatMap(([name, value]) => passwordsIn(name, value))
-    .filter((value) => !readable.includes(value));
+  const passwords = [...variables].flatMap(([name, value]) => passwordsIn(name, value));
+  return unlessOrdinary(passwords, ordinary);
 }

@@ -50,3 +50,17 @@ test('prober: a failed check prints a secret → masked before the detail is cut
   const outcome = await probeUntilChange(check, false, deps, new AbortController().signal);
   assert.match(JSON.stringify(outcome), /x\*\*\*"/);
 });
+
+test('prober: a check passes and prints a secret → masked in the record of the probe', async () => {
+  const outputs: string[] = [];
+  const deps = {
+    clock: instantClock,
+    limiter: new Limiter(1),
+    exec: async () => ({ code: 0, output: 'swordfish is valid' }),
+    connect: () => assert.fail('the check is a command'),
+    onProbe: (_: unknown, { output }: { output: string }) => void outputs.push(output),
+    masked: (output: string) => output.replace('swordfish', '***'),
+  };
+  await probeUntilChange(check, true, deps, new AbortController().signal);
+  assert.deepEqual(outputs, ['*** is valid']);
+});

@@ -29,7 +29,7 @@ export interface ProbeDeps extends HttpProbeDeps {
   exec(command: readonly string[], timeoutMs: number): Promise<ExecResult>;
   /** Delays or repeats a probe, so that the freeze of a backup does not make it fail. */
   outsideFreezes?<T>(probe: () => Promise<T>, signal: AbortSignal): Promise<T>;
-  /** Hides secrets in the output of a failed check, which becomes part of its task's status. */
+  /** Hides secrets in the output, which becomes part of the container's and the task's status. */
   masked?(output: string): string;
 }
 
@@ -96,7 +96,7 @@ export async function tryProbe(
 ): Promise<ProbeResult> {
   const kind = 'port' in probe ? ({ isHttp: true } as const) : {};
   const shown = (result: ExecResult): ProbeResult =>
-    result.code === 0
+    result.output === ''
       ? result
       : { ...result, output: deps.masked?.(result.output) ?? result.output };
   try {

@@ -1213,6 +1213,8 @@ export interface DrillStatus {
   readonly warning: string;
   /** The name of the copy, while the drill runs. */
   readonly copy: string;
+  /** The last lines of what has failed in the last drill. */
+  readonly output: readonly string[];
 }
 export declare const DrillStatus: MessageType<DrillStatus>;
 export declare function createDrillStatus(init?: Partial<DrillStatus>): DrillStatus;
@@ -5579,6 +5581,8 @@ export interface DrillResult {
   readonly attempts: number;
   /** The copy of the current one. Empty while it waits for another drill. */
   readonly stack: string;
+  /** The last lines of what has failed in the last drill, with masks. */
+  readonly output: readonly string[];
 }
 export declare const DrillResult: MessageType<DrillResult>;
 export declare function createDrillResult(init?: Partial<DrillResult>): DrillResult;

@@ -2425,7 +2425,7 @@ export function readGetBackupResponse(r, end) {
 export const GetBackupResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.GetBackupResponse', createGetBackupResponse, writeGetBackupResponse, readGetBackupResponse);
 
 export function createDrillStatus(init) {
-  return { serviceName: '', stack: '', schedule: '', nextAt: undefined, passedAt: undefined, restoreMs: 0, dataAgeMs: 0, warning: '', copy: '', ...init };
+  return { serviceName: '', stack: '', schedule: '', nextAt: undefined, passedAt: undefined, restoreMs: 0, dataAgeMs: 0, warning: '', copy: '', output: emptyList, ...init };
 }
 export function writeDrillStatus(m, w) {
   if (m.serviceName !== '') w.uint32(10).string(m.serviceName);
@@ -2437,6 +2437,7 @@ export function writeDrillStatus(m, w) {
   if (m.dataAgeMs !== 0) writeUint64(w.uint32(56), m.dataAgeMs);
   if (m.warning !== '') w.uint32(66).string(m.warning);
   if (m.copy !== '') w.uint32(74).string(m.copy);
+  if (m.output !== emptyList) for (const v of m.output) w.uint32(82).string(v);
   return w;
 }
 export function readDrillStatus(r, end) {
@@ -2478,6 +2479,10 @@ export function readDrillStatus(r, end) {
       }
       case 9: {
         m.copy = r.string();
+        break;
+      }
+      case 10: {
+        m.output = withElement(m.output, r.string());
         break;
       }
       default:
@@ -15461,7 +15466,7 @@ export function readJobSchedule(r, end) {
 export const JobSchedule = /* @__PURE__ */ messageType('docker.swarmkit.v1.JobSchedule', createJobSchedule, writeJobSchedule, readJobSchedule);
 
 export function createDrillResult(init) {
-  return { error: '', restoreMs: 0, dataAgeMs: 0, attempts: 0, stack: '', ...init };
+  return { error: '', restoreMs: 0, dataAgeMs: 0, attempts: 0, stack: '', output: emptyList, ...init };
 }
 export function writeDrillResult(m, w) {
   if (m.error !== '') w.uint32(10).string(m.error);
@@ -15469,6 +15474,7 @@ export function writeDrillResult(m, w) {
   if (m.dataAgeMs !== 0) writeUint64(w.uint32(24), m.dataAgeMs);
   if (m.attempts !== 0) w.uint32(32).uint32(m.attempts);
   if (m.stack !== '') w.uint32(42).string(m.stack);
+  if (m.output !== emptyList) for (const v of m.output) w.uint32(50).string(v);
   return w;
 }
 export function readDrillResult(r, end) {
@@ -15494,6 +15500,10 @@ export function readDrillResult(r, end) {
       }
       case 5: {
         m.stack = r.string();
+        break;
+      }
+      case 6: {
+        m.output = withElement(m.output, r.string());
         break;
       }
       default:

@@ -13,10 +13,10 @@ const user = UserSpec.create({ name: 'drills', role: 'admin' });
 /** Only root can enter `directory`. */
 export function drillRunner(directory: string, api: Pick<ApiServer, 'serveDelegate'>): DrillRunner {
   return {
-    async run({ stack, job }, signal) {
+    async run(order, signal) {
       const { unattendedContext } = await import('#services/workflows/context/unattended');
       const { drill } = await import('#services/workflows/copy/drill');
-      const socket = `${directory}/${stack}.sock`;
+      const socket = `${directory}/${order.stack}.sock`;
       const actor = systemActor('drills');
       const server = await mkdir(directory, { recursive: true, mode: 0o700 })
         .then(() => api.serveDelegate({ socket, groupId: 0, user, actor, signal }))
@@ -24,7 +24,7 @@ export function drillRunner(directory: string, api: Pick<ApiServer, 'serveDelega
           throw new ShoalError('unavailable', `the leader cannot listen on ${socket}`, { cause });
         });
       try {
-        return await abortable(drill(unattendedContext(socket, signal), stack, job), signal);
+        return await abortable(drill(unattendedContext(socket, signal), order), signal);
       } finally {
         await server.stop();
       }

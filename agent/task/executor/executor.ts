@@ -365,7 +365,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const { clock, dependencies, runtime, volumes } = this.#deps;
     return {
       clock,
-      masked: (output) => dependencies.masked(task, output),
+      masked: (output) => dependencies.maskOf(task).apply(output),
       exec: (command, timeoutMs) => runtime.containers.exec(id, command, timeoutMs),
       connect: (port, signal) => runtime.containers.connect(id, port, signal),
       outsideFreezes: (probe, signal) => volumes.gate.probe(id, probe, signal),

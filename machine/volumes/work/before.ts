@@ -2,6 +2,8 @@
 import { within } from '#lib/clock';
 import { isShoalError, messageOf, ShoalError } from '#lib/errors';
 import { abortable, ignoreRejection } from '#lib/signal';
+import type { Mask } from '#lib/text/mask';
+import { OutputTail } from '#lib/text/output-tail';
 import { printable } from '#lib/text/printable';
 import { shellFor } from '#model/backups/shell';
 import { taskIdLabel } from '#model/base/task-name';
@@ -12,16 +14,23 @@ import type { WorkDeps } from './types.ts';
 /** Enough for the dump of a database that fits on one node. */
 export const beforeMsMax = 60 * 60_000;
 /** The error goes into events and tables. Programs print the reason of a failure last. */
-const outputBytesMax = 400;
+const outputCharsMax = 400;
 /** A child that the command has left running may keep its output open. */
 const outputWaitMs = 1_000;
 
 type Deps = Pick<WorkDeps, 'clock' | 'runtime' | 'volumeHost'>;
 
+export interface BeforeRequest {
+  /** A shell command, and the task to run it in. Empty for none. */
+  readonly before: string;
+  readonly taskId: string;
+  /** That of the task. Without it, an error quotes no output. */
+  readonly mask?: Mask | undefined;
+}
+
 /** Throws unless the command ends with 0. The error does not quote it: it may have a password. */
 export async function runBefore(
-  command: string,
-  taskId: string,
+  { before: command, taskId, mask }: BeforeRequest,
   deps: Deps,
   signal: AbortSignal,
 ): Promise<void> {
@@ -35,8 +44,8 @@ export async function runBefore(
   }
   signal.throwIfAborted();
   const process = await start(command, container, deps);
-  const output = new Output();
-  const reading = ignoreRejection(output.read(process));
+  const output = new OutputTail();
+  const reading = ignoreRejection(readInto(output, process));
   let code: number | undefined;
   try {
     code = await within(clock, beforeMsMax, abortable(process.exit, signal));
@@ -48,24 +57,12 @@ export async function runBefore(
   }
   const how =
     code === undefined ? `was killed after ${beforeMsMax / 60_000} minutes` : `ended with ${code}`;
-  throw failure(output.after(`${how} in task ${container.name}`));
+  const quote = printable(mask ? output.lines(mask, outputCharsMax).join(' | ') : '');
+  throw failure(`${how} in task ${container.name}${quote && `: ${quote}`}`);
 }
 
-/** Keeps the end of what the command prints. */
-class Output {
-  #tail = Buffer.alloc(0);
-
-  async read({ output }: ContainerProcess): Promise<void> {
-    for await (const { data } of output) {
-      const parts = [this.#tail, data.subarray(-outputBytesMax)];
-      this.#tail = Buffer.concat(parts).subarray(-outputBytesMax);
-    }
-  }
-
-  after(text: string): string {
-    const lines = this.#tail.toString().trim();
-    return lines === '' ? text : `${text}: ${printable(lines.replace(/\s*\n\s*/g, ' | '))}`;
-  }
+async function readInto(tail: OutputTail, { output }: ContainerProcess): Promise<void> {
+  for await (const { stream, data } of output) tail.add(stream, data);
 }
 
 async function start(

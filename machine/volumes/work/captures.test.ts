@@ -4,6 +4,7 @@ import { ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { abortable } from '#lib/signal';
 import { settle } from '#lib/testing/fake-clock';
+import { Mask } from '#lib/text/mask';
 import { probeUntilChange } from '../../containers/prober.ts';
 import type { FakeProcess } from '../../runtime/testing/fake-process.ts';
 import { beforeMsMax } from './before.ts';
@@ -15,7 +16,7 @@ const work = workOf();
 const ignore = (): void => undefined;
 
 function capture(node: WorkNode, step: CaptureRequest['step'], before = ''): Promise<number> {
-  return node.work.capture(work, { step, before, taskId: 'a' }, never, ignore);
+  return node.work.capture(work, { step, before, taskId: 'a', mask: new Mask([]) }, never, ignore);
 }
 
 async function running(): Promise<WorkNode> {

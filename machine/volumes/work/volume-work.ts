@@ -13,7 +13,7 @@ import { copyLabel } from '#model/copies/names';
 import type { ContainerInfo } from '../../runtime/types.ts';
 import type { TreeCopier } from '../copy/types.ts';
 import { recordOf, type Volume } from '../records.ts';
-import { runBefore } from './before.ts';
+import { type BeforeRequest, runBefore } from './before.ts';
 import { Captures, requireCopier } from './captures.ts';
 import { Copies } from './copies.ts';
 import type { NamedVolume } from './fences.ts';
@@ -25,11 +25,8 @@ import { Staging, withFences } from './staging.ts';
 import type { OnProgress, UseDirectory, VolumeFacts, Work, WorkDeps } from './types.ts';
 import { anonymousData, containersUsing, isAlive, refuseStandalone, requireIdle } from './users.ts';
 
-export interface CaptureRequest {
+export interface CaptureRequest extends BeforeRequest {
   readonly step: 'prepare' | 'finish' | 'live';
-  /** A shell command, and the task to run it in. Empty for none. */
-  readonly before: string;
-  readonly taskId: string;
 }
 
 export interface UploadRequest {
@@ -306,7 +303,7 @@ export class VolumeWork {
   /** Returns the time at which the data was as in the copy; 0 after the step `prepare`. */
   capture(
     work: Work,
-    { step, before, taskId }: CaptureRequest,
+    { step, ...command }: CaptureRequest,
     signal: AbortSignal,
     onProgress: OnProgress,
   ): Promise<number> {
@@ -322,9 +319,9 @@ export class VolumeWork {
     };
     return this.#operations.activity(work, { key: 'capture', signal }, begin, async (_, either) => {
       if (step === 'finish') return this.#captures.finish(work, { signal: either, onProgress });
-      if (before !== '') {
+      if (command.before !== '') {
         onProgress({ note: 'running the command of shoal.backup.before' });
-        await runBefore(before, taskId, this.#deps, either);
+        await runBefore(command, this.#deps, either);
       }
       if (step === 'live') return this.#captures.goLive(work).then(() => clock.now());
       await this.#captures.prepare(work, { signal: either, onProgress });

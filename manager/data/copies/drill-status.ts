@@ -40,6 +40,7 @@ export function drillStatuses(view: ReadTx, nowMs: number): DrillStatus[] {
         dataAgeMs: drill?.dataAgeMs ?? 0,
         copy: drill?.stack ?? '',
         warning: drillWarning(job, nowMs),
+        output: drill?.error ? drill.output : [],
       });
     });
 }

@@ -10,9 +10,9 @@ import { judgeDrill } from '#manager/health/problems/copies';
 import { JobSchedules } from '#manager/tasks/cron/job-schedules';
 import { msOfTimestamp } from '#model/base/time';
 import { isBetweenRuns } from '#model/schedule/status';
-import { CreateOneOffTaskRequest, type DrillStatus } from '#proto/gen/swarm';
+import { ContainerSpec, CreateOneOffTaskRequest, type DrillStatus } from '#proto/gen/swarm';
 import { drillStatuses } from './drill-status.ts';
-import { Drills } from './drills.ts';
+import { type DrillOrder, type DrillOutcome, Drills } from './drills.ts';
 import { drillMsMax } from './limits.ts';
 import { job, Shop } from './testing/shop.ts';
 
@@ -20,7 +20,7 @@ const drill = { ...job, labels: { 'shoal.drill': '@weekly' } };
 
 /** The leader's loop, with a runner whose drills end when the test says so. */
 class Leader {
-  readonly runs: { readonly job: string; readonly end: PromiseWithResolvers<string> }[] = [];
+  readonly runs: (DrillOrder & { readonly end: PromiseWithResolvers<DrillOutcome> })[] = [];
   readonly #shop: Shop;
   #loop: Drills | undefined;
   #forced = 0;
@@ -45,9 +45,9 @@ class Leader {
   async change(): Promise<void> {
     const { deps } = this.#shop.site;
     await this.stop();
-    const run = ({ job }: { job: string }, signal: AbortSignal): Promise<string> => {
-      const end = Promise.withResolvers<string>();
-      this.runs.push({ job, end });
+    const run = (order: DrillOrder, signal: AbortSignal): Promise<DrillOutcome> => {
+      const end = Promise.withResolvers<DrillOutcome>();
+      this.runs.push({ ...order, end });
       return abortable(end.promise, signal);
     };
     this.#loop = new Drills({
@@ -62,8 +62,8 @@ class Leader {
     return this.#shop.update(name, { ...drill, task: { forceUpdate: ++this.#forced } });
   }
 
-  async end(error: string): Promise<void> {
-    this.runs.at(-1)?.end.resolve(error);
+  async end(error: string, output: string[] = []): Promise<void> {
+    this.runs.at(-1)?.end.resolve({ error, output });
     await settle();
   }
 
@@ -83,7 +83,8 @@ test('drill: fails, then passes → one problem until then; its measures; no cop
     await leader.runNow();
     const stack = shop.copies[0]?.stack;
     assert.deepEqual([leader.runs[0]?.job, leader.status?.nextAt], [`${stack}_check`, undefined]);
-    await leader.end('0 orders');
+    await leader.end('0 orders', ['first', 'second']);
+    assert.deepEqual(leader.status?.output, ['first', 'second']);
     await leader.runNow();
     assert.deepEqual(leader.problems, ['the last drill failed: 0 orders']);
     await shop.site.pass(5_000);
@@ -93,6 +94,14 @@ test('drill: fails, then passes → one problem until then; its measures; no cop
     const { restoreMs, dataAgeMs, passedAt } = leader.status ?? {};
     assert.deepEqual([restoreMs, dataAgeMs, Boolean(passedAt)], [5_000, minuteMs, true]);
     assert.deepEqual([leader.problems, shop.copies], [[], []]);
+  }));
+
+test('drill: another service of the stack has a password → the runner gets a mask for it', () =>
+  Leader.with(async (leader, shop) => {
+    const container = { image: 'mail', env: ['SMTP_PASSWORD=Sup3r-99'] };
+    await shop.create('shop_mail', { task: { container: ContainerSpec.create(container) } });
+    await leader.runNow();
+    assert.equal(leader.runs[0]?.mask().apply('login Sup3r-99'), 'login ***');
   }));
 
 test('drill: its time comes, also while the swarm has no leader → it runs once', () =>

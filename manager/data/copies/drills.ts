@@ -8,6 +8,7 @@ import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { withoutStorageDetail } from '#lib/restic/problems';
+import type { Mask } from '#lib/text/mask';
 import { printable, shortened } from '#lib/text/printable';
 import { isBeingRemoved, stackCopies } from '#manager/model/stack-copies';
 import { type RandomLoopDeps, wakeOn } from '#manager/state/loop/leader-loop';
@@ -17,6 +18,7 @@ import { msOfTimestamp } from '#model/base/time';
 import { nameInCopy } from '#model/copies/names';
 import { isDrill } from '#model/schedule/schedule';
 import { finishedJobStatus, isBetweenRuns, runsInCopies } from '#model/schedule/status';
+import { StackMasks } from '#model/secrets/mask';
 import {
   CopyStackRequest,
   DrillResult,
@@ -31,12 +33,23 @@ import { beginRemoval } from './removal.ts';
 const errorCharsMax = 800;
 const nameIdChars = 6;
 
+export interface DrillOrder {
+  readonly stack: string;
+  readonly job: string;
+  /** For all that the outcome quotes. */
+  mask(): Mask;
+}
+
+export interface DrillOutcome {
+  /** Why the drill has failed. Empty if it has passed. */
+  readonly error: string;
+  /** The last lines of the tasks or the load that have failed. */
+  readonly output?: readonly string[];
+}
+
 export interface DrillRunner {
-  /** Finishes the copy as a client does, and runs the job. Resolves with why that has failed, or ''. */
-  run(
-    order: { readonly stack: string; readonly job: string },
-    signal: AbortSignal,
-  ): Promise<string>;
+  /** Finishes the copy as a client does, and runs the job. */
+  run(order: DrillOrder, signal: AbortSignal): Promise<DrillOutcome>;
 }
 
 export interface DrillDeps extends RandomLoopDeps {
@@ -52,7 +65,7 @@ interface Run {
   readonly timer: Timer;
   ended: Promise<void>;
   /** Set once it has ended. */
-  error?: string;
+  outcome?: DrillOutcome;
 }
 
 function matters({ table, object, previous }: Change): boolean {
@@ -114,7 +127,7 @@ export class Drills extends ReconcileLoop {
   async #round(): Promise<number> {
     const { store } = this.#deps;
     const run = this.#run;
-    if (run?.error !== undefined) {
+    if (run?.outcome !== undefined) {
       await store.update((tx) => this.#record(tx, run));
       this.#run = undefined;
     } else if (run !== undefined && stillDue(store.view, run.job) === undefined) {
@@ -130,10 +143,11 @@ export class Drills extends ReconcileLoop {
   #record(tx: WriteTx, run: Run): void {
     const [job, copy] = [stillDue(tx, run.job), stackCopies.get(tx, run.stack)];
     // All users of the stack see it.
-    const reason = withoutStorageDetail(run.error ?? '');
+    const reason = withoutStorageDetail(run.outcome?.error ?? '');
     const error = printable(shortened(reason, errorCharsMax - 2), errorCharsMax);
     const measures = error === '' && copy ? measuresOf(copy) : {};
-    if (job !== undefined) finish(tx, job, { ...measures, error }, this.#deps.clock.now());
+    const output = run.outcome?.output?.map((line) => printable(line)) ?? [];
+    if (job !== undefined) finish(tx, job, { ...measures, error, output }, this.#deps.clock.now());
   }
 
   /** The copy of an earlier drill goes first, also that of a former leader: the next needs its room. */
@@ -152,7 +166,7 @@ export class Drills extends ReconcileLoop {
     if (attempts <= drillAttemptsMax)
       return tx.update('service', { ...job, jobStatus: withResult(job, { attempts, stack }) });
     const error = `the leader changed during each of ${drillAttemptsMax} attempts`;
-    finish(tx, job, { error }, this.#deps.clock.now());
+    finish(tx, job, { error, output: [] }, this.#deps.clock.now());
     return undefined;
   }
 
@@ -166,15 +180,15 @@ export class Drills extends ReconcileLoop {
     const stack = job.jobStatus?.schedule?.drill?.stack ?? '';
     const run: Run = { job, stack, abort, timer, ended: Promise.resolve() };
     log.info('a drill begins', { job: job.spec?.annotations?.name, stack });
-    run.ended = this.#carryOut(run).then((error) => {
+    run.ended = this.#carryOut(run).then((outcome) => {
       timer.cancel();
-      run.error = error;
+      run.outcome = outcome;
       this.wake();
     });
     this.#run = run;
   }
 
-  async #carryOut({ job, stack, abort: { signal } }: Run): Promise<string> {
+  async #carryOut({ job, stack, abort: { signal } }: Run): Promise<DrillOutcome> {
     const { annotations } = job.spec ?? {};
     const request = CopyStackRequest.create({
       ...{ stack, source: stackOf(annotations), drillJobId: job.id },
@@ -183,11 +197,19 @@ export class Drills extends ReconcileLoop {
     });
     try {
       const copy = await this.#deps.copyStack(request, signal);
-      const order = { stack, job: nameInCopy(copy, annotations?.name ?? '') };
+      const { view } = this.#deps.store;
+      // The copy may be removed before its drill ends, so its source counts, too.
+      const sources = view.service
+        .all()
+        .filter(({ spec }) => stackOf(spec?.annotations) === request.source)
+        .map(({ spec }) => spec?.task?.container);
+      const mask = (): Mask =>
+        new StackMasks(this.#deps.store.view).of(stack, request.source, sources);
+      const order = { stack, job: nameInCopy(copy, annotations?.name ?? ''), mask };
       return await this.#deps.drillRunner.run(order, signal);
     } catch (error) {
       if (!isShoalError(error)) throw error;
-      return explain(signal.aborted ? signal.reason : error);
+      return { error: explain(signal.aborted ? signal.reason : error) };
     }
   }
 }

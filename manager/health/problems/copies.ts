@@ -17,7 +17,9 @@ export function judgeDrill(job: Service, nowMs: number): Symptom[] {
   const [cause, object] = [drillWarning(job, nowMs), ofService(job)];
   if (cause === '') return [];
   const again = hint('Remove the cause, and try again', 'service', 'run-now', object.objectName);
-  const verdict = { kind: 'drill', severity, cause, hints: [again], patienceMs: 0 } as const;
+  const hasOutput = job.jobStatus?.schedule?.drill?.output.length;
+  const hints = hasOutput ? [hint('Read its last output', 'backup', 'status'), again] : [again];
+  const verdict = { kind: 'drill', severity, cause, hints, patienceMs: 0 } as const;
   return [symptom(`drill/${job.id}`, object, verdict)];
 }
 

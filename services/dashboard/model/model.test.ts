@@ -10,7 +10,7 @@ import { Cluster } from './cluster.ts';
 import { eventText, objectName } from './events.ts';
 import { serviceHealth, swarmState } from './health.ts';
 import { LogParser, lineCharsMax } from './log-parser.ts';
-import { crashedTaskOf, isPresent, mayHaveSecrets, moveText, sideText } from './tasks.ts';
+import { crashedTaskOf, isPresent, moveText, sideText } from './tasks.ts';
 import { ageText, bytesText, shortImage } from './text.ts';
 import { chartsOf, currentUse, usagePoint } from './usage.ts';
 import { isOfStack } from './volumes.ts';
@@ -112,14 +112,6 @@ describe('dashboard: the last lines of a crash', () => {
     assert.equal(quotedFor('missing-replicas', failed(1)), 1);
     assert.equal(quotedFor('missing-replicas', failed(1), { Since: 2 }), undefined);
     assert.equal(quotedFor('backup', failed(1)), undefined);
-  });
-
-  it('an object that the user cannot see, or an earlier spec → may be a secret', () => {
-    const cluster = clusterOf({ Uses: ['one'] }, []);
-    assert.equal(mayHaveSecrets(cluster, taskRow('t')), true);
-    cluster.apply({ Rows: { config: byId([{ ID: 'one', Name: '', Stack: '', CreatedAt: 0 }]) } });
-    assert.equal(mayHaveSecrets(cluster, taskRow('t')), false);
-    assert.equal(mayHaveSecrets(cluster, taskRow('t', { Outdated: true })), true);
   });
 });
 

@@ -115,12 +115,6 @@ export function crashedTaskOf(cluster: Cluster, problem: SwarmProblemJson): Task
   return task && isPresent(cluster, task) ? task : undefined;
 }
 
-/** The user may not see all secrets, and the row of the service has only the current spec. */
-export function mayHaveSecrets({ rows }: Cluster, { ServiceID, Outdated }: TaskRow): boolean {
-  const isHarmless = (id: string): boolean => rows.network.has(id) || rows.config.has(id);
-  return Outdated === true || rows.service.get(ServiceID)?.Uses.every(isHarmless) !== true;
-}
-
 /** By name, and within a slot the newest first. */
 export function sortTasks(cluster: Cluster, tasks: readonly TaskRow[]): TaskRow[] {
   const byName = (kind: 'service' | 'node', a: string, b: string): number =>

@@ -1,6 +1,7 @@
 /** The part of a drill that a user does for other copies, and then the run of its job. */
 
-import { shortened } from '#lib/text/printable';
+import type { Mask } from '#lib/text/mask';
+import { OutputTail } from '#lib/text/output-tail';
 import type { ServiceJson } from '#services/shared/api-types/cluster';
 import { path } from '#services/shared/client/api';
 import { readFrames } from '#services/shared/client/frames';
@@ -14,41 +15,47 @@ import { finishCopy, unlessRemoved } from './copy.ts';
 /** For the services to start, and again for the job. A restore and a load may take longer. */
 const waitMsMax = 3_600_000;
 
-/** The copy is removed with its logs, so the reason quotes the end of the output. */
-const quotedCharsMax = 400;
+/** The copy is removed with its logs, so a failure quotes the end of the output. */
+const quotedCharsMax = 800;
 
-/** Resolves with why the drill has failed, or with ''. */
-export async function drill(plain: WorkflowContext, stack: string, job: string): Promise<string> {
-  let quoted = '';
-  const quote = (text: string): void => {
-    quoted = (quoted + text).slice(-quotedCharsMax);
-  };
+interface Order {
+  readonly stack: string;
+  readonly job: string;
+  mask(): Mask;
+}
+
+/** `error` says why the drill has failed, and is empty if it has passed. */
+export async function drill(
+  plain: WorkflowContext,
+  { stack, job, mask }: Order,
+): Promise<{ readonly error: string; readonly output?: readonly string[] }> {
+  let quoted = new OutputTail();
   const ignore = (): void => {};
   const context = {
     ...plain,
     live: {
       ...{ show: ignore, keep: ignore, clear: ignore, alert: ignore },
-      quote: (_head: string, line: string) => quote(`${line}\n`),
+      quote: (head: string, line: string) => quoted.add('tasks', Buffer.from(`${head} ${line}\n`)),
     },
     runExec: async (id: string): Promise<null> => {
       const output = await plain.client().open('POST', path`/exec/${id}/start`, { body: {} });
-      for await (const { bytes } of readFrames(output)) quote(Buffer.from(bytes).toString());
+      for await (const { isError, bytes } of readFrames(output))
+        quoted.add(isError ? 'stderr' : 'stdout', bytes);
       return null;
     },
   };
   try {
     const [copy] = await readCopies(plain.client(), stack);
-    if (copy === undefined) return `the copy ${stack} was removed`;
+    if (copy === undefined) return { error: `the copy ${stack} was removed` };
     await finishCopy(context, copy, { waitMsMax });
-    quoted = '';
+    quoted = new OutputTail();
     await unlessRemoved(context, copy, async () => {
       const service = await plain.client().get<ServiceJson>(path`/services/${job}`);
       await forceRun(context, service);
       await waitFor(context, [{ id: service.ID, name: job, startsRun: true }], { waitMsMax });
     });
-    return '';
+    return { error: '' };
   } catch (error) {
-    const output = quoted.trim().replaceAll(/\s*\n\s*/g, ' | ');
-    return shortened(errorText(error), quotedCharsMax) + (output && `. Last output: ${output}`);
+    return { error: mask().apply(errorText(error)), output: quoted.lines(mask(), quotedCharsMax) };
   }
 }

@@ -300,14 +300,10 @@ export function dashboardTests(): void {
     const card = '[data-kind=crash-loop]';
     await section('Status');
     await see(`${markup} ***`, `${card} pre`);
+    await see('The log shows what the program has printed', card);
     await page.locator(card).getByRole('link', { name: 'Open its log' }).click();
     await see(markup, '[role=log]');
     await waitFor('the log in the window', deadlineMs, () => page.evaluate(logIsInWindow));
-
-    await page.route('**/output?*', (route) => route.fulfill({ status: 403 }));
-    await section('Status');
-    await see('may contain secrets', card);
-    await page.unrouteAll();
     await lab.mustDocker('m1', 'service', 'rm', 'loop');
   });
 

@@ -161,7 +161,8 @@ function drillRunnerOf(host: SimHost, { clock }: SimProcess): DrillRunner {
         const view = host.daemon?.manager?.store.view;
         const phase = view && stackCopies.get(view, stack)?.phase;
         if (phase === StackCopyPhase.RESTORING) continue;
-        return phase === StackCopyPhase.STARTING && host.random.integer(3) > 0 ? '' : 'it failed';
+        const passes = phase === StackCopyPhase.STARTING && host.random.integer(3) > 0;
+        return { error: passes ? '' : 'it failed' };
       }
     },
   };

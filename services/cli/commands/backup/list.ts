@@ -160,6 +160,10 @@ async function status(context: Context, flags: ListOptions): Promise<void> {
   if (Drills.length > 0 && !isForScript) {
     context.print('\n');
     printList(context, Drills, drillColumns(context.nowMs()), ({ Service }) => Service, {});
+    for (const { Service, Output = [] } of Drills) {
+      const lines = Output.map((line) => `  ${visible(line)}\n`).join('');
+      if (lines !== '') context.note(`Last output of the drill ${Service}:\n${lines}`);
+    }
   }
   if (Omissions.length > 0 && !isForScript) {
     const lines = Omissions.map((one) => `  ${omissionText(one)}\n`);

@@ -168,6 +168,8 @@ function drillJson(drill: DrillStatus) {
     // The name of its copy, unless it waits for another drill.
     ...ifSet('Copy', drill.copy),
     ...ifSet('Warning', drill.warning),
+    // The last lines of what has failed.
+    ...(drill.output.length > 0 && { Output: drill.output }),
   };
 }
 

@@ -2,12 +2,12 @@
 import type { VNode } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { LogLine } from '../../model/log-parser.ts';
-import { mayHaveSecrets, taskName } from '../../model/tasks.ts';
+import { taskName } from '../../model/tasks.ts';
 import type { TaskRow } from '../../overview.ts';
-import { hasStatus, open } from '../data/api.ts';
+import { open } from '../data/api.ts';
 import { useLoad } from '../data/hooks.ts';
-import { type Live, useLive } from '../data/live.ts';
-import { openLog, readLines } from '../service/log-line.tsx';
+import { useLive } from '../data/live.ts';
+import { readLines } from '../service/log-line.tsx';
 import { Age } from './status.tsx';
 
 const linesMax = 8;
@@ -15,46 +15,25 @@ const charsMax = 300;
 
 interface Quote {
   readonly task: TaskRow;
-  /** Undefined if they may have secrets that cannot be masked for this user. */
-  readonly lines: readonly LogLine[] | undefined;
-}
-
-/** Only users who may enter a task get its masked output, because a mask confirms a guess. */
-async function openOutput(
-  { cluster, user }: Live,
-  task: TaskRow,
-  signal: AbortSignal,
-): Promise<Response | undefined> {
-  const [path, tail] = [`/tasks/${task.ID}`, `tail=${linesMax}`];
-  try {
-    if (user.Role !== 'viewer')
-      return await open(`/shoal/v1${path}/output?stdout=1&stderr=1&${tail}`, { signal });
-  } catch (error) {
-    if (!hasStatus(error, 403)) throw error;
-  }
-  return mayHaveSecrets(cluster, task) ? undefined : openLog(path, tail, signal);
+  readonly lines: readonly LogLine[];
 }
 
 function Quoted({ task }: { readonly task: TaskRow }): VNode {
   const live = useLive();
   // The lines of one crash stay until those of the next have arrived.
-  const latest = useRef({ live, task });
-  latest.current = { live, task };
+  const latest = useRef(task);
+  latest.current = task;
   const load = async (_: string, signal: AbortSignal): Promise<Quote> => {
-    const { live, task } = latest.current;
-    const response = await openOutput(live, task, signal);
+    const task = latest.current;
+    const path = `/shoal/v1/tasks/${task.ID}/output?stdout=1&stderr=1&tail=${linesMax}`;
     let lines: readonly LogLine[] = [];
-    if (response === undefined) return { task, lines: undefined };
-    await readLines(response, (more) => {
+    await readLines(await open(path, { signal }), (more) => {
       lines = lines.concat(more).slice(-linesMax);
     });
     return { task, lines };
   };
   const { value, error } = useLoad(load, task.ServiceID, [task.ID]);
-  if (value?.lines === undefined) {
-    const hidden = value && 'Its last lines may contain secrets, so only its log shows them.';
-    return <p class="detail">{error ?? hidden ?? 'Loading its last lines…'}</p>;
-  }
+  if (value === undefined) return <p class="detail">{error ?? 'Loading its last lines…'}</p>;
   const { lines, task: quoted } = value;
   return (
     <figure class="quote">
@@ -68,6 +47,9 @@ function Quoted({ task }: { readonly task: TaskRow }): VNode {
             .map(({ text }) => (text.length > charsMax ? `${text.slice(0, charsMax)}…` : text))
             .join('\n')}
         </pre>
+      )}
+      {lines.some(({ text }) => text.includes('***')) && (
+        <p class="detail">Only this quote has masks. The log shows what the program has printed.</p>
       )}
     </figure>
   );

@@ -10,6 +10,7 @@ import type { ServiceSpecJson } from '#services/shared/api-types/specs';
 import { fullName } from '#services/shared/compose/specs/scope';
 import { isDataVersion, serviceChanges } from '#services/shared/service-spec/changes';
 import { isSameService } from '#services/shared/service-spec/compare';
+import { withMasksFilled } from '#services/shared/service-spec/masked';
 import { withPinnedImage } from '#services/shared/service-spec/pinned-image';
 import { chooseRoutePorts } from '#services/shared/service-spec/route-ports';
 import { imageLabel } from '#services/shared/service-spec/stack-labels';
@@ -207,7 +208,9 @@ export async function deployService(
     body.Labels = ports.labels;
     showWarnings(named, { Warnings: ports.warnings });
   }
-  if (isSameService(withoutJobNames(body), withoutJobNames(before.Spec))) {
+  const mayBeViewer = dryRun === true && !(client instanceof DryRunClient);
+  const stored = mayBeViewer ? withMasksFilled(before.Spec, body) : before.Spec;
+  if (isSameService(withoutJobNames(body), withoutJobNames(stored))) {
     const isReal = dryRun !== true && !(client instanceof DryRunClient);
     if (isReal && Object.keys(headers).length > 0 && (await renewLogin(context, before, headers))) {
       context.print(`Renewing the registry login of service ${spec.Name}\n`);
@@ -216,7 +219,7 @@ export async function deployService(
   }
   const answer = await updateService(client, before, body, { registryAuthFrom: 'spec' }, headers);
   const networkNames = new Map([...networkIds].map(([name, id]) => [id, name]));
-  const changes = dryRun === true ? serviceChanges(before.Spec, body, networkNames) : [];
+  const changes = dryRun === true ? serviceChanges(stored, body, networkNames) : [];
   // The id that new data has in a dry run is not the one that it will get.
   const Changes = changes.map((one) =>
     isDataVersion(one.Field) ? { Field: one.Field, Kind: one.Kind } : one,

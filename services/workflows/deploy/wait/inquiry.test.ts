@@ -97,6 +97,15 @@ test('a task with secrets fails → only the masked output is quoted, and none o
   }
 });
 
+test('a task without secrets fails → its masked output is quoted, too', async () => {
+  const logs = {
+    'GET /tasks/t1/logs': log('password swordfish\n'),
+    'GET /shoal/v1/tasks/t1/output': { type: 'text/plain', body: 'password ***\n' },
+  };
+  const { err } = await create(answersOf(service, [task('failed', exit)], logs));
+  assert.match(err, /\| password \*\*\*\n/);
+});
+
 test('a worker exits with 0 → reported as a failure only after a short run', async () => {
   for (const RanForMs of [300, 20_000]) {
     const ended = { ...task('complete'), Status: { State: 'complete', RanForMs } };

@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { visibleLines } from '#lib/text/visible';
 import type { TaskJson } from '#services/shared/api-types/cluster';
-import { type Api, chunksOf, isUnknownPath, path } from '#services/shared/client/api';
+import { type Api, chunksOf, hasStatus, isUnknownPath, path } from '#services/shared/client/api';
 import { type LogPiece, readFrames } from '#services/shared/client/frames';
 
 export const lineLengthMax = 1_000;
@@ -29,11 +29,6 @@ async function* linesIn(pieces: AsyncIterable<LogPiece>): AsyncGenerator<string>
   for (const { rest } of [output, errors]) if (rest !== '') yield harmless(rest);
 }
 
-function refuseUnmasked(error: unknown): never {
-  if (!isUnknownPath(error)) throw error;
-  throw new Error("the daemon is too old to mask the task's secrets");
-}
-
 /** With `follow`, it ends when the task does. Only the daemon knows the secrets to mask. */
 export async function* outputOf(
   client: Api,
@@ -41,11 +36,18 @@ export async function* outputOf(
   selection: { readonly follow: true } | { readonly tail: string },
   signal: AbortSignal,
 ): AsyncGenerator<string> {
-  const query = { stdout: true, stderr: true, ...selection };
-  const hasSecrets = Boolean(Spec?.ContainerSpec?.Secrets?.length);
-  const route = hasSecrets ? path`/shoal/v1/tasks/${ID}/output` : path`/tasks/${ID}/logs`;
-  const opening = client.open('GET', route, { query, signal });
-  const answer = await (hasSecrets ? opening.catch(refuseUnmasked) : opening);
+  const options = { query: { stdout: true, stderr: true, ...selection }, signal };
+  const answer = await client
+    .open('GET', path`/shoal/v1/tasks/${ID}/output`, options)
+    .catch((error: unknown) => {
+      // A Docker Engine has no masks, and not every user may follow masked output.
+      if (!isUnknownPath(error) && !hasStatus(error, 403)) throw error;
+      if (!Spec?.ContainerSpec?.Secrets?.length)
+        return client.open('GET', path`/tasks/${ID}/logs`, options);
+      throw isUnknownPath(error)
+        ? new Error("the daemon is too old to mask the task's secrets")
+        : error;
+    });
   const isFramed = answer.headers['content-type'] === 'application/vnd.docker.multiplexed-stream';
   yield* linesIn((isFramed ? readFrames : unframed)(chunksOf(answer)));
 }

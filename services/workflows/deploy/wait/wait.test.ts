@@ -412,7 +412,7 @@ describe('waiting: causes', () => {
       web: { tasks: s < 2 ? [{ ID: 'f0' }] : crashLoop(s).slice(s < 5 ? 2 : 0) },
     });
     const { err, opened } = await wait(cluster, web);
-    assert.equal(opened[0], '2 /tasks/f2/logs');
+    assert.equal(opened[0], '2 /shoal/v1/tasks/f2/output');
     assert.equal(err.match(/task web\.1 failed on node n1: exit 3/g)?.length, 1);
     assert.ok(err.split('\n').length < 10, err);
   });

@@ -17,8 +17,8 @@ import { type Control, localView } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
 import { confinedArchive } from './archive.ts';
 import { withoutTokens } from './control.ts';
-import { shownEnv } from './former-values.ts';
-import type { Scope } from './scope.ts';
+import { MaskedSpecs } from './masked-specs.ts';
+import { notFound, type Scope } from './scope.ts';
 import { seesVolume } from './volumes.ts';
 
 /** Who created each exec, with the rights of that time. */
@@ -68,20 +68,30 @@ function confinedContainers(backend: Backend, scope: Scope): Backend['containers
     const task = taskOf(backend, container);
     return task === undefined ? scope.isWholeSwarm : scope.seesTask(task);
   };
-  // Hides the variables of one-off tasks. A container whose task is gone may have been one.
-  const shown = (container: ContainerInfo): ContainerInfo => {
-    const task = taskOf(backend, container);
-    const { request, labels } = container;
-    if (task === undefined && !(taskIdLabel in labels)) return container;
-    const isShown = task !== undefined && !isOneOff(task);
-    const env = isShown ? shownEnv(scope, localView(backend.swarm), task, request.env) : [];
-    return { ...container, request: { ...request, env } };
+  const masked = (): MaskedSpecs => new MaskedSpecs(user, localView(backend.swarm));
+  const shown = (specs: MaskedSpecs, whole: ContainerInfo): ContainerInfo => {
+    const task = taskOf(backend, whole);
+    const container = specs.container(whole, task);
+    // Hides the variables of one-off tasks. A container whose task is gone may have been one.
+    const hidesEnv = task === undefined ? taskIdLabel in whole.labels : isOneOff(task);
+    return hidesEnv ? { ...container, request: { ...container.request, env: [] } } : container;
   };
   return replacing(containers, {
-    list: async () => (await containers.list()).filter(sees).map(shown),
+    list: async () => {
+      const all = await containers.list();
+      const specs = masked();
+      return all.filter(sees).map((container) => shown(specs, container));
+    },
     inspect: async (id) => {
       const container = await containers.inspect(id);
-      return container && sees(container) ? shown(container) : undefined;
+      return container && sees(container) ? shown(masked(), container) : undefined;
+    },
+    processes: async (id, psArgs) => {
+      const container = await containers.inspect(id);
+      if (container === undefined) throw notFound('container', id);
+      const listing = await containers.processes(id, psArgs);
+      const task = taskOf(backend, container);
+      return { ...listing, processes: masked().processes(listing.processes, task, container) };
     },
     execs: replacing(containers.execs, {
       create: (place, request, startElsewhere) => {
@@ -96,6 +106,21 @@ function confinedContainers(backend: Backend, scope: Scope): Backend['containers
       },
     }),
   });
+}
+
+type Agent = ReturnType<Backend['agentOf']>;
+
+function confinedAgent(agent: Agent, scope: Scope): Agent {
+  return {
+    ...agent,
+    listTaskProcesses: async (request, options) => {
+      const { task } = await scope.control.getTask({ taskId: request.taskId }, options);
+      const listing = await agent.listTaskProcesses(request, options);
+      const rows = listing.processes.map(({ fields }) => fields);
+      const shown = new MaskedSpecs(scope.user, scope.view).processes(rows, task);
+      return { ...listing, processes: shown.map((fields) => ({ fields })) };
+    },
+  };
 }
 
 /** The options of a network share may hold its password. */
@@ -130,6 +155,7 @@ export function confinedBackend(backend: Backend, scope: Scope, control: Control
   };
   return replacing(backend, {
     containers: confinedContainers(backend, scope),
+    agentOf: (nodeId) => confinedAgent(backend.agentOf(nodeId), scope),
     archive: backend.archive && replacing(backend.archive, confinedArchive(backend.archive, scope)),
     swarm: confinedSwarm(backend.swarm, scope, control),
     bridges: replacing(backend.bridges, {

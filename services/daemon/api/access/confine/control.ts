@@ -21,7 +21,7 @@ import type { Control } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
 import { storageFilters } from './backups.ts';
 import { ownCopies } from './copies.ts';
-import { shownRevisions, shownService, shownTask } from './former-values.ts';
+import { MaskedSpecs } from './masked-specs.ts';
 import { forecastsFor, ownStatus } from './problems.ts';
 import { ownRoutes } from './routes.ts';
 import { type Labelled, notFound, type Scope } from './scope.ts';
@@ -84,10 +84,10 @@ function readFilters(scope: Scope): ReadFilters {
     if (coversStack(user, stack)) return response;
     throw notFound('stack', stack);
   };
-  const taskOf = (task: Task): Task => shownTask(scope, withoutOneOffEnv(task));
+  const masked = (): MaskedSpecs => new MaskedSpecs(user, scope.view);
   const withRevisions = <T extends Response<'listServiceRevisions'>>(response: T): T => ({
     ...response,
-    revisions: shownRevisions(scope, response.revisions),
+    revisions: masked().revisions(response.revisions),
   });
   return {
     ...storageFilters(scope),
@@ -95,11 +95,14 @@ function readFilters(scope: Scope): ReadFilters {
     getNode: ({ node }) => ({ node: node && shown(node) }),
     listNodes: ({ nodes }) => ({ nodes: nodes.map(shown) }),
     getService: ({ service }) => ({
-      service: seen('service', service && shownService(scope, service), owns),
+      service: seen('service', service && masked().service(service), owns),
     }),
-    listServices: ({ services }) => ({
-      services: services.filter(owns).map((one) => shownService(scope, one)),
-    }),
+    listServices: async ({ services }) => {
+      const specs = masked();
+      return {
+        services: await flatMapInTurns(services.filter(owns), (one) => [specs.service(one)]),
+      };
+    },
     // The ids in the request come from a filtered list.
     listServiceStatuses: (response) => response,
     listServiceRevisions: (response, ...call) => ofService(withRevisions(response), ...call),
@@ -109,7 +112,7 @@ function readFilters(scope: Scope): ReadFilters {
       const stacks = response.stacks.filter(({ stack }) => coversStack(user, stack));
       return { stacks, lacks: stacks.length === 0 ? [] : response.lacks };
     },
-    listStackCopies: (response) => ownCopies(user, response),
+    listStackCopies: (response) => ownCopies(user, masked(), response),
     getRollbackSpec: ofService,
     getServiceExplanation: ofService,
     getRebalancePlan: ofService,
@@ -119,8 +122,14 @@ function readFilters(scope: Scope): ReadFilters {
       forecasts: forecastsFor(forecasts, (stack) => coversStack(user, stack)),
     }),
     getRouteAuthority: (response) => response,
-    getTask: ({ task }) => ({ task: seen('task', task && taskOf(task), seesTask) }),
-    listTasks: ({ tasks }) => ({ tasks: tasks.filter(seesTask).map(taskOf) }),
+    getTask: ({ task }) => ({
+      task: seen('task', task && withoutOneOffEnv(masked().task(task)), seesTask),
+    }),
+    listTasks: async ({ tasks }) => {
+      const specs = masked();
+      const shown = (task: Task): Task[] => [withoutOneOffEnv(specs.task(task))];
+      return { tasks: await flatMapInTurns(tasks.filter(seesTask), shown) };
+    },
     getNetwork: ({ network }) => ({ network: seen('network', network, seesNetwork) }),
     listNetworks: ({ networks }) => ({ networks: networks.filter(seesNetwork) }),
     getSecret: ({ secret }) => ({ secret: seen('secret', secret, seesSecret) }),

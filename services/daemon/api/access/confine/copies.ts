@@ -9,6 +9,7 @@ import type {
 } from '#proto/gen/swarm';
 import { refusal } from '../refusal.ts';
 import { shownOperation } from './backups.ts';
+import type { MaskedSpecs } from './masked-specs.ts';
 
 export function shownCopy(status: StackCopyStatus): StackCopyStatus {
   return { ...status, operations: status.operations.map(shownOperation) };
@@ -16,11 +17,11 @@ export function shownCopy(status: StackCopyStatus): StackCopyStatus {
 
 export function ownCopies(
   user: UserSpec,
+  specs: MaskedSpecs,
   { copies }: ListStackCopiesResponse,
 ): ListStackCopiesResponse {
-  return {
-    copies: copies.filter(({ copy }) => copy && coversStack(user, copy.stack)).map(shownCopy),
-  };
+  const own = copies.filter(({ copy }) => copy && coversStack(user, copy.stack));
+  return { copies: own.map((status) => specs.copy(shownCopy(status))) };
 }
 
 /** A copy has the data and the secrets of its source, so no role but that of an admin is enough. */

@@ -3,6 +3,7 @@
 import { invalid, isShoalError, ShoalError } from '#lib/errors';
 import type { LogQuery } from '#machine/runtime/types';
 import { stackLabel } from '#model/access/roles';
+import { isTerminal } from '#model/base/task-state';
 import { msOfTimestamp } from '#model/base/time';
 import { runsShoald } from '#model/levels/nodes';
 import { searchedHeader } from '#model/logging/answers';
@@ -10,7 +11,12 @@ import { hasReadableLog, unreadableLogText } from '#model/logging/log-driver';
 import { Search } from '#model/logging/search';
 import { maskOfTask } from '#model/secrets/mask';
 import type { LogSearch, LogSelection } from '#proto/gen/shoal';
-import { ListServicesRequestFilters, NodeStatusState, type Task } from '#proto/gen/swarm';
+import {
+  ListServicesRequestFilters,
+  NodeStatusState,
+  type Task,
+  TaskState,
+} from '#proto/gen/swarm';
 import { forgottenOfService, forgottenOfServices } from '../../archive/forgotten-tasks.ts';
 import type { Backend } from '../../backend.ts';
 import { type Answer, fileStream, stream } from '../../http/answer.ts';
@@ -259,11 +265,28 @@ async function taskLogs(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
   return answer(deps, request, logs, task.spec?.container?.tty === true);
 }
 
-/** A mask confirms a guess, so it is only for users who can read the secrets inside the task. */
+/** As many lines as the log of a deployment quotes of a failed task. */
+const quotedLinesMax = 20;
+
+/**
+ * A mask confirms a guess that a program has logged. So a user who cannot read the secrets inside
+ * the task gets only its last lines, and only when it has ended and takes no more guesses.
+ */
 async function taskOutput(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
-  const { swarm } = deps.backend;
-  const task = await resolveTask(swarm.control(), request, request.param('id'));
-  await deps.confinement?.requireEntry(task, callOptions(request));
+  const { backend, confinement, user } = deps;
+  const { id } = await resolveTask(backend.swarm.control(), request, request.param('id'));
+  // The task that a viewer sees has masks in place of the values to hide.
+  const { swarm } = confinement?.whole ?? backend;
+  const task = await resolveTask(swarm.control(), request, id);
+  const { tail = Infinity, sinceMs, untilMs } = linesOf(deps, request);
+  const hasEnded = isTerminal(task.status?.state ?? TaskState.NEW);
+  if (!hasEnded || tail > quotedLinesMax || sinceMs || untilMs) {
+    if (user?.role === 'viewer') {
+      const reason = `viewers get the last ${quotedLinesMax} lines of a task that has ended`;
+      throw new ShoalError('permission_denied', `${reason}; more needs the role operator`);
+    }
+    await confinement?.requireEntry(task, callOptions(request));
+  }
   const view = localView(swarm);
   const mask = view && maskOfTask(view, task);
   if (mask === undefined) {
@@ -291,9 +314,9 @@ export const logRoutes: Routes = [
   route('GET', '/services/{id}/logs', logsOfAnyService, { role: 'viewer' }),
   route('GET', '/tasks/{id}/logs', taskLogs, { role: 'viewer' }),
   route('GET', '/shoal/v1/tasks/{id}/output', taskOutput, {
-    role: 'operator',
+    role: 'viewer',
     description:
-      'Returns the lines of `GET /tasks/{id}/logs` as text, with `***` for the secrets of the task and its stack.',
+      'Returns the lines of `GET /tasks/{id}/logs` as text, with `***` for the secrets and passwords of the task and its stack. Viewers get a `tail` of up to 20 lines of a task that has ended.',
   }),
   route('GET', '/shoal/v1/stacks/{name}/logs', stackLogs, {
     role: 'viewer',
