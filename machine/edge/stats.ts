@@ -176,7 +176,6 @@ export class Meter {
         requests,
         errors: growth('errors') + growth('dropped'),
         latencyMs: requests * row.meanLatencyMs,
-        classified: requests,
         redirects: growth('redirects'),
         clientErrors: growth('clientErrors'),
         abandoned,
@@ -191,7 +190,6 @@ export class Meter {
         route,
         taskId: '',
         requests,
-        classified: requests,
         errors: requests,
       });
     }

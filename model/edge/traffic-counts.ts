@@ -5,7 +5,6 @@ const counters = [
   'requests',
   'errors',
   'latencyMs',
-  'classified',
   'redirects',
   'clientErrors',
   'abandoned',

@@ -12,7 +12,7 @@ import { type BindPaths, roleOfBind } from './path-roles.ts';
 /** What a node has found at the source of a bind mount. The values are stored and never change. */
 export type FolderKind = 'data' | 'configuration' | 'shared';
 
-/** By source. A Docker Engine reports none, nor does a node before version 0.7.0. */
+/** By source. A Docker Engine reports none. */
 export type FolderKinds = Readonly<Record<string, string>>;
 
 export function kindByPaths(bind: BindPaths): FolderKind {

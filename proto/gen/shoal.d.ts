@@ -74,7 +74,7 @@ export interface RestoreVolumeRequest {
   /** Only in the first request. Allows a volume that is not empty. */
   readonly force: boolean;
   readonly data: Uint8Array;
-  /** Only in the first request. Lets `force` replace the files of running containers, as it always does before version 0.7.0. */
+  /** Only in the first request. Lets `force` replace the files of running containers. */
   readonly allowsUsers: boolean;
 }
 export declare const RestoreVolumeRequest: MessageType<RestoreVolumeRequest>;
@@ -555,7 +555,7 @@ export interface TaskFile {
   readonly modifiedMs: number;
   /** The path that a symbolic link leads to. */
   readonly linkTarget: string;
-  /** Always set. Without it, a manager of 0.6.0 does not offer `keeps_newer` to its clients. */
+  /** Always set. Without it, a manager of 0.7.0 does not offer `keeps_newer` to its clients. */
   readonly canKeepNewer: boolean;
 }
 export declare const TaskFile: MessageType<TaskFile>;
@@ -897,8 +897,6 @@ export interface EdgeTraffic {
   readonly errors: number;
   /** The sum of the requests' latencies. */
   readonly latencyMs: number;
-  /** Equals `requests`. Only a leader of 0.6.0 reads it. */
-  readonly classified: number;
   /** Answers with status 3xx. */
   readonly redirects: number;
   /** Answers with status 4xx. */
@@ -1024,7 +1022,7 @@ export declare function writeImageNames(message: ImageNames, writer: Writer): Wr
 
 export interface UnusedImages {
   readonly ids: readonly string[];
-  /** That of the request. Versions before 0.6.0 ignore it, and leave this at 0. */
+  /** That of the request. Without it, a node of 0.7.0 ignores the answer. */
   readonly keptDeployments: number;
 }
 export declare const UnusedImages: MessageType<UnusedImages>;
@@ -1729,7 +1727,7 @@ export interface TableNode {
   readonly isDoubted: boolean;
   /** On the gateway network: see `NodeFitness`. */
   readonly failsHealth: boolean;
-  /** The address is public, and the swarm encrypts such paths: all tunnels between this node and any other go through WireGuard. Versions before 0.7.0 ignore this. */
+  /** The address is public, and the swarm encrypts such paths: all tunnels between this node and any other go through WireGuard. */
   readonly isEncrypted: boolean;
 }
 export declare const TableNode: MessageType<TableNode>;

@@ -2626,7 +2626,7 @@ export function readBackendFault(r, end) {
 export const BackendFault = /* @__PURE__ */ messageType('shoal.v1.BackendFault', createBackendFault, writeBackendFault, readBackendFault);
 
 export function createEdgeTraffic(init) {
-  return { serviceId: '', route: '', revision: 0, isCanary: false, requests: 0, errors: 0, latencyMs: 0, classified: 0, redirects: 0, clientErrors: 0, abandoned: 0, waiting: 0, ...init };
+  return { serviceId: '', route: '', revision: 0, isCanary: false, requests: 0, errors: 0, latencyMs: 0, redirects: 0, clientErrors: 0, abandoned: 0, waiting: 0, ...init };
 }
 export function writeEdgeTraffic(m, w) {
   if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
@@ -2636,7 +2636,6 @@ export function writeEdgeTraffic(m, w) {
   if (m.requests !== 0) writeUint64(w.uint32(40), m.requests);
   if (m.errors !== 0) writeUint64(w.uint32(48), m.errors);
   if (m.latencyMs !== 0) w.uint32(57).double(m.latencyMs);
-  if (m.classified !== 0) writeUint64(w.uint32(64), m.classified);
   if (m.redirects !== 0) writeUint64(w.uint32(72), m.redirects);
   if (m.clientErrors !== 0) writeUint64(w.uint32(80), m.clientErrors);
   if (m.abandoned !== 0) writeUint64(w.uint32(88), m.abandoned);
@@ -2674,10 +2673,6 @@ export function readEdgeTraffic(r, end) {
       }
       case 7: {
         m.latencyMs = r.double();
-        break;
-      }
-      case 8: {
-        m.classified = readUint64(r);
         break;
       }
       case 9: {

@@ -1030,7 +1030,7 @@ export declare function readRemoveBackupTargetResponse(reader: Reader, end: numb
 export declare function writeRemoveBackupTargetResponse(message: RemoveBackupTargetResponse, writer: Writer): Writer;
 
 export interface GetBackupStatusRequest {
-  /** Also lists the volumes of replicas that have neither backups nor settings. All volumes then have `state`, `users` and `together`, and the worst come first. Leaders before 0.7.0 ignore it. */
+  /** Also lists the volumes of replicas that have neither backups nor settings. All volumes then have `state`, `users` and `together`, and the worst come first. */
   readonly all: boolean;
 }
 export declare const GetBackupStatusRequest: MessageType<GetBackupStatusRequest>;
@@ -1565,7 +1565,7 @@ export interface IssueNodeCertificateRequest {
   readonly hostNetworks: readonly string[];
   /** Shoal only, for joining. What the caller would send to join the Raft group, without an address. */
   readonly abilities: JoinRequest | undefined;
-  /** Shoal only, for joining. The HOST:PORT that the caller has dialled. The leader redirects the caller to its advertised address, which all later connections use. Absent before version 0.7.0. */
+  /** Shoal only, for joining. The HOST:PORT that the caller has dialled. The leader redirects the caller to its advertised address, which all later connections use. */
   readonly dialedAddr: string;
   /** Shoal only, for joining. As `data_path_address` of the node's description. */
   readonly dataPathAddr: string;
@@ -1582,7 +1582,7 @@ export interface IssueNodeCertificateResponse {
   readonly warnings: readonly string[];
   /** Shoal only. The node must then do nothing outside the swarm, for as long as it is a member. */
   readonly isRehearsal: boolean;
-  /** Shoal only. The IP address from which the request came. Absent before version 0.7.0. */
+  /** Shoal only. The IP address from which the request came. */
   readonly callerAddr: string;
   /** Shoal only, for joining. Whether the node will reach some other node only through WireGuard. */
   readonly mustEncrypt: boolean;
@@ -1905,7 +1905,7 @@ export interface NodeRuntime {
   readonly problem: string;
   /** Whether it runs WebAssembly modules. */
   readonly runsWasm: boolean;
-  /** Why it cannot give a container its own user namespace; empty if it can. Only from 0.7.0 on. */
+  /** Why it cannot give a container its own user namespace; empty if it can. */
   readonly usernsProblem: string;
 }
 export declare const NodeRuntime: MessageType<NodeRuntime>;
@@ -1985,9 +1985,9 @@ export interface NodeVolume {
   readonly createdMs: number;
   /** Set for a copy of the kind `discarded`. */
   readonly discarded: DiscardedVolume | undefined;
-  /** The stack that has created it, if its name also fits another. Empty from older nodes. */
+  /** The stack that has created it, if its name also fits another. */
   readonly stack: string;
-  /** It had only the files of a carried path when the node last looked. False from older nodes. */
+  /** It had only the files of a carried path when the node last looked. */
   readonly isUnwritten: boolean;
 }
 export declare const NodeVolume: MessageType<NodeVolume>;
@@ -3806,7 +3806,7 @@ export declare function writeUpdateConfigResponse(message: UpdateConfigResponse,
 /** Lists the configs that match all filters. */
 export interface ListConfigsRequest {
   readonly filters: ListConfigsRequestFilters | undefined;
-  /** Leaves out the data of each config. Older managers ignore this. */
+  /** Leaves out the data of each config. */
   readonly withoutData: boolean;
 }
 export declare const ListConfigsRequest: MessageType<ListConfigsRequest>;
@@ -5089,7 +5089,7 @@ export interface Task {
   readonly replacement: TaskReplacement | undefined;
   /** Shoal only. Set with the assignment in a rehearsal or a copy. The container reaches only its overlays. */
   readonly isIsolated: boolean;
-  /** Shoal only. Set if the requests of routes may need the task. Its node then reports its listeners. Nodes before version 0.7.0 ignore it. */
+  /** Shoal only. Set if the requests of routes may need the task. Its node then reports its listeners. */
   readonly upstream: TaskUpstream | undefined;
   /** Shoal only. The `StackCopy` that owns it. */
   readonly copyId: string;
@@ -5512,7 +5512,7 @@ export interface ManagerStatus {
   readonly addr: string;
   readonly leader: boolean;
   readonly reachability: RaftMemberStatusReachability;
-  /** Shoal only. The leader reaches the manager, which still lacks entries that were committed a while ago. Leaders before 0.6.0 never set it. */
+  /** Shoal only. The leader reaches the manager, which still lacks entries that were committed a while ago. */
   readonly isCatchingUp: boolean;
 }
 export declare const ManagerStatus: MessageType<ManagerStatus>;

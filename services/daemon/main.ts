@@ -14,7 +14,6 @@ import { useSmallPools } from '#lib/memory/collector';
 import { raiseOwnPriority } from '#lib/process/priority';
 import { systemRandom } from '#lib/random';
 import { readVersion } from '#lib/version';
-import { removeDaemonRecord, resolverFiles } from '#machine/network/resolver/process/files';
 import { Daemon, type DaemonDeps } from './daemon.ts';
 import { migrateFiles } from './migration/migrate-files.ts';
 import { type LoadedOptions, loadOptions } from './options/load.ts';
@@ -76,9 +75,6 @@ async function run(
   process.on('unhandledRejection', onBroken);
   const sockets = takeSockets(process.env, process.pid);
   const manager = new ServiceManager(process.env, askSystemd);
-  await removeDaemonRecord(resolverFiles(flags.execRoot)).catch((error: unknown) => {
-    log.warn("the resolver's process was not told of this daemon", { reason: explain(error) });
-  });
   await claimPidfile(flags.pidfile, process.pid);
   await claimDataRoot(flags.dataRoot, readVersion(), log);
   await raiseOwnPriority().catch((error: unknown) => {

@@ -1,8 +1,7 @@
 /** The steps of any node, as a command reaches them through the shoald on its own machine. */
 
 import { type ErrorCode, httpStatusOf } from '#lib/errors';
-import { type Finding, findingOf } from '#services/daemon/takeover/finding';
-import { differs } from '#services/daemon/takeover/findings';
+import { findingOf } from '#services/daemon/takeover/finding';
 import type {
   Inventory,
   InventoryJson,
@@ -19,17 +18,8 @@ interface Line<Result> {
   readonly code?: ErrorCode;
 }
 
-function inventoryOf({ findings, coversHost, ...rest }: InventoryJson): Inventory {
-  const unread = (problem: string): Finding =>
-    differs({ kind: 'node', name: rest.hostname }, problem, 'Upgrade its shoald', 'unknown');
-  const ofHost = [
-    unread('Its shoald is too old to look for cron jobs and timers that prune Docker'),
-    {
-      ...unread('Its shoald is too old to look for rules in DOCKER-USER, which a reboot ends'),
-      AtFinish: true,
-    },
-  ];
-  return { ...rest, findings: [...findings.map(findingOf), ...(coversHost ? [] : ofHost)] };
+function inventoryOf({ findings, coversHost: _, ...rest }: InventoryJson): Inventory {
+  return { ...rest, findings: findings.map(findingOf) };
 }
 
 /**

@@ -14,7 +14,7 @@ export interface PathStat {
   readonly modifiedMs: number;
   /** For a symbolic link, the path that it leads to, without other links; otherwise empty. */
   readonly linkTarget: string;
-  /** Whether a write obeys `keepsNewer`. */
+  /** Always true. Only managers of 0.7.0 read it. */
   readonly canKeepNewer: boolean;
 }
 

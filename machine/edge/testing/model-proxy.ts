@@ -96,8 +96,8 @@ export class ModelProxy implements EdgeProxy {
 
   /** The requests in `waiting` stay until their task is gone. */
   addTraffic(traffic: Pick<BackendTraffic, 'route' | 'taskId'> & Partial<BackendTraffic>): void {
-    const { route, taskId, requests = 0, waiting = 0 } = traffic;
-    this.#traffic.push({ ...noCounts, classified: requests, ...traffic, waiting: 0 });
+    const { route, taskId, waiting = 0 } = traffic;
+    this.#traffic.push({ ...noCounts, ...traffic, waiting: 0 });
     if (waiting > 0) this.#waiting.push({ ...noCounts, route, taskId, waiting });
   }
 

@@ -7,7 +7,7 @@ import { type Mark, noMark } from './decide.ts';
 
 const attribute = 'user.shoal.files';
 const form = /^([\da-f]*) ([\da-f]+) (\d{1,10}):(\d{1,10}) ([\da-f]*) ([01]) ([01])$/;
-/** A volume may move to a node of version 0.6.0, which reads only the first, in exactly that form. */
+/** Marks of version 0.6.0 lack it. The previous release reads the first only in exactly that form. */
 const secondAttribute = 'user.shoal.files.more';
 const secondForm = /^(\d{1,10}):(\d{1,10})((?: [\da-f]+)*)$/;
 /** More do not fit. The others are found again, as long as containers have their mounts. */

@@ -135,7 +135,7 @@ export class TagKeeper extends ReconcileLoop {
     for (const name of bases) this.#bases.delete(name);
   }
 
-  /** Empty if the node does not answer, or is too old to list its tags. */
+  /** Empty if the node does not answer. */
   async #ask(nodeId: string, names: readonly string[], signal: AbortSignal): Promise<Answer[]> {
     const { agentOf, clock } = this.#deps;
     try {
@@ -151,7 +151,7 @@ export class TagKeeper extends ReconcileLoop {
     } catch (error) {
       signal.throwIfAborted();
       if (!isShoalError(error)) throw error;
-      if (error.code !== 'unimplemented') this.#lookIn(retryMs);
+      this.#lookIn(retryMs);
       return [];
     }
   }

@@ -1,7 +1,6 @@
 /** This node's client of the managers' `Images` service. */
 
 import type { ImageManagers } from '#agent/images/types';
-import { unlessCode } from '#lib/errors';
 import { askManagers, type ManagersDeps } from '#lib/rpc/leader-client';
 import type { CallOptions, Client } from '#lib/rpc/types';
 import { ignoreRejection } from '#lib/signal';
@@ -68,7 +67,7 @@ export class ManagerImages implements ImageManagers {
     const call = this.#ask('remove the tag from the swarm', signal, (leader, options) =>
       leader.forgetTag({ name }, options),
     );
-    return (await unlessCode(call, 'unimplemented'))?.isForgotten === true;
+    return (await call).isForgotten;
   }
 
   readonly findAdmitted: AskLeader = async (request, signal) => {
@@ -83,7 +82,7 @@ export class ManagerImages implements ImageManagers {
 
   /**
    * The ids of those images that no service names, nor one of the last `keptDeployments` of a stack.
-   * Errors: unimplemented, deadline_exceeded.
+   * Errors: deadline_exceeded.
    */
   async findUnused(
     all: readonly ImageNames[],
@@ -97,7 +96,7 @@ export class ManagerImages implements ImageManagers {
         signal,
         (leader, options) => leader.findUnused({ images, keptDeployments }, options),
       );
-      if (answer.keptDeployments === keptDeployments) unused.push(...answer.ids);
+      unused.push(...answer.ids);
     }
     return unused;
   }

@@ -13,10 +13,3 @@ test('finding: each JSON form → is read and written again without a change', (
   ];
   for (const json of forms) assert.deepEqual(findingJson(findingOf(json)), json);
 });
-
-test('finding: a node of 0.6.0 names no harm → the deletion of a volume counts as harm', () => {
-  assert.deepEqual(findingOf({ ...plain, severity: 'differs', deletesData: true }), {
-    ...{ Kind: 'service', Name: 'db', Text: 'p', Remedy: 'r' },
-    ...{ Harm: 'data', DeletesVolume: true },
-  });
-});

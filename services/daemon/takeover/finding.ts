@@ -79,7 +79,7 @@ export function findingOf(json: FindingJson): Finding {
     Name: json.name,
     Text: json.problem,
     Remedy: json.remedy,
-    Harm: json.harm ?? (json.deletesData === true ? 'data' : 'none'),
+    Harm: json.harm ?? 'none',
     ...(json.severity === 'blocks' && { Refuses: true }),
     ...definedFields({
       Node: json.node,

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { Readable } from 'node:stream';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import { ShoalError } from '#lib/errors';
 import { nullLogger } from '#lib/log';
@@ -84,7 +83,7 @@ describe('steps through the API', () => {
     await assert.rejects(park(workerId), { message: 'no takeover here', status: 400 });
   });
 
-  test('the findings of an inventory → travel in the form that 0.6.0 reads, and arrive whole', async () => {
+  test('the findings of an inventory → travel as JSON, and arrive whole', async () => {
     const findings = [blocks({ kind: 'volume', name: 'v' }, 'p', 'r')];
     steps = { inventory: async () => inventory(workerId, { findings }) };
     const { result } = await client.post<{ result: InventoryJson }>(
@@ -95,19 +94,6 @@ describe('steps through the API', () => {
       { severity: 'blocks', kind: 'volume', name: 'v', problem: 'p', remedy: 'r' },
     ]);
     assert.deepEqual((await remoteSteps(client, workerId).inventory()).findings, findings);
-  });
-
-  test('an inventory of 0.6.0, which does not cover the host → unknown harm for move and finish', async () => {
-    const line = `${JSON.stringify({ result: inventory(workerId, {}) })}\n`;
-    const older = { open: async () => Readable.from([Buffer.from(line)]) } as unknown as Client;
-    const { findings } = await remoteSteps(older, workerId).inventory();
-    assert.deepEqual(
-      findings.map(({ Harm, AtFinish }) => [Harm, AtFinish]),
-      [
-        ['unknown', undefined],
-        ['unknown', true],
-      ],
-    );
   });
 
   test('an inventory that names another node, or none → refused', async () => {

@@ -130,7 +130,7 @@ export interface Inventory {
 /** An inventory as a node sends it. */
 export interface InventoryJson extends Omit<Inventory, 'findings'> {
   readonly findings: readonly FindingJson[];
-  /** Whether the findings cover the host's jobs and firewall. Nodes of 0.6.0 read neither. */
+  /** Without it, a client of 0.7.0 doubts that the findings cover the host's jobs and firewall. */
   readonly coversHost?: boolean;
 }
 

@@ -39,11 +39,3 @@ export async function endResolverProcess(files: ResolverFiles, clock: Clock): Pr
   await rm(files.socket, { force: true });
   await rm(files.process, { force: true });
 }
-
-/**
- * A resolver's process of 0.6.0 exits if the PID file names another daemon than this record does.
- * Call this before the PID file is written.
- */
-export async function removeDaemonRecord({ folder }: ResolverFiles): Promise<void> {
-  await rm(join(folder, 'daemon.json'), { force: true });
-}

@@ -15,7 +15,3 @@ test('stack stats: more services than the terminal has lines → the first ones 
   assert.match(once.out, /\ns49 /);
   assert.match((await shoal(['stack', 'stats'], { answers })).out, /\ns49 /);
 });
-
-test('stack stats: a daemon without the route → says so', async () => {
-  assert.match((await shoal(['stack', 'stats'])).err, /too old for this command: upgrade it/);
-});

@@ -3,7 +3,6 @@ import { Option } from 'commander';
 import { humanMemory } from '#lib/text/memory';
 import { compareNatural } from '#lib/text/natural';
 import type { StackStatsJson } from '#services/shared/api-types/tasks';
-import { isUnknownPath } from '#services/shared/client/api';
 import { checkStackName } from '#services/workflows/deploy/stack/objects';
 import type { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
@@ -32,18 +31,12 @@ async function stats(
 ): Promise<void> {
   if (stack !== undefined) checkStackName(stack);
   const sizeOf = ({ Usage }: Sum): number => Usage?.[sortFields[flags.sort]] ?? -1;
-  try {
-    await watchUsage(context, '/shoal/v1/stats', { stack }, flags, {
-      heads: ['NAME', 'TASKS', ...usageHeads],
-      itemsOf: ({ Services }: StackStatsJson) =>
-        Services.toSorted((a, b) => sizeOf(b) - sizeOf(a) || compareNatural(a.Name, b.Name)),
-      rowOf,
-    });
-  } catch (cause) {
-    if (!isUnknownPath(cause)) throw cause;
-    const advice = 'upgrade it, or use "shoal service stats"';
-    throw new Error(`the daemon is too old for this command: ${advice}`, { cause });
-  }
+  await watchUsage(context, '/shoal/v1/stats', { stack }, flags, {
+    heads: ['NAME', 'TASKS', ...usageHeads],
+    itemsOf: ({ Services }: StackStatsJson) =>
+      Services.toSorted((a, b) => sizeOf(b) - sizeOf(a) || compareNatural(a.Name, b.Name)),
+    rowOf,
+  });
 }
 
 export function addStatsCommand(stack: ShoalCommand, context: Context): void {

@@ -42,7 +42,6 @@ function statusJson(task: Task) {
   const container = status?.container;
   const ports = status?.portStatus?.ports ?? [];
   const err = errorWithVolumeNote(task);
-  // A leader of version 0.6.0 adds no code to the error of a Docker Engine.
   const reason = status?.err ? reasonOf(task) : ({ code: 'without-data' } as const);
   const ranFor = status?.state === TaskState.COMPLETE ? status.ranFor : undefined;
   return {

@@ -83,10 +83,10 @@ test('any values → the node reads exactly these, and the spec has none', async
   await fc.assert(check, { seed: 1, numRuns: 50 });
 });
 
-test('templates → a value stays one, and a config can still read its variable', () => {
+test('templates → a value stays one, and one that a config reads is hidden, too', () => {
   const config = `configs: {c: {template_driver: golang, content: '{{env "B"}}'}}`;
   const files = { 'a.enc': 'A=n{{.Task.Slot}}\nB=2' };
   const specs = specsOf('env_file: a.enc, configs: [c]', files, {}, config);
-  assert.deepEqual(variablesOf(specs), [['B=2'], ['A=n{{.Task.Slot}}']]);
-  assert.deepEqual(specs.secrets[0]?.Templating, { Name: 'golang' });
+  assert.deepEqual(variablesOf(specs), [[], ['A=n{{.Task.Slot}}', 'B=2']]);
+  assert.deepEqual(specs.secrets[1]?.Templating, { Name: 'golang' });
 });

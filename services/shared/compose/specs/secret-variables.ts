@@ -15,7 +15,7 @@ import { settings } from '#model/settings/table';
 import { variableName } from '#model/settings/types/container';
 import { entriesOf } from '#model/settings/values';
 import type { DataSpecJson, ServiceSpecJson } from '#services/shared/api-types/specs';
-import type { Loaded, ProjectService } from '../load.ts';
+import type { Loaded } from '../load.ts';
 import { gapsOf } from './gaps.ts';
 import type { Scope } from './scope.ts';
 
@@ -25,22 +25,13 @@ interface Part {
   readonly text: string;
 }
 
-/** The stack's templates for the service. Nodes of 0.6.0 give them only plain variables. */
-function templatesOf({ project }: Loaded, service: ProjectService): string {
-  const templates = (['secrets', 'configs'] as const)
-    .flatMap((kind) => (service[kind] ?? []).map(({ source = '' }) => own(project[kind], source)))
-    .filter((object) => object?.template_driver !== undefined);
-  return templates.map((object) => Buffer.from(object?.data?.() ?? '', 'base64')).join('\n');
-}
-
 /** The decrypted variables that a secret can set, by name. */
 function movableOf(loaded: Loaded, key: string): [string, string][] {
   const service = own(loaded.project.services, key);
   const names = loaded.decrypted.get(key) ?? [];
   if (service === undefined || names.length === 0) return [];
-  const templates = templatesOf(loaded, service);
   return names
-    .filter((name) => variableName.test(name) && !templates.includes(`env "${name}"`))
+    .filter((name) => variableName.test(name))
     .sort()
     .map((name) => [name, service.environment[name] ?? '']);
 }

@@ -11,7 +11,6 @@ import { type Api, path, unlessDenied } from '#services/shared/client/api';
 import type { DeployContext } from '../context.ts';
 import { checkStackName, stackFilter } from '../stack/objects.ts';
 import { deploymentsOf, type PastDeployment, type ServiceHistory } from './deployments.ts';
-import { withOutcomes } from './stable.ts';
 
 export interface PastService extends ServiceHistory {
   readonly service: ServiceJson;
@@ -58,7 +57,7 @@ export async function readPast(client: Api, stack: string): Promise<Past> {
     services.push({
       name: service.Spec.Name,
       service,
-      revisions: withOutcomes((await unlessDenied(history)) ?? []),
+      revisions: (await unlessDenied(history)) ?? [],
     });
   }
   const removed: RemovedService[] = [];
@@ -67,7 +66,7 @@ export async function readPast(client: Api, stack: string): Promise<Past> {
       const revisions = await client.get<KeptRevisionJson[]>(
         path`/shoal/v1/stacks/${stack}/removed/${ID}`,
       );
-      removed.push({ name, revisions: withOutcomes(revisions), removedIn });
+      removed.push({ name, revisions, removedIn });
     }
   }
   return {

@@ -1,27 +1,6 @@
 /** Applies the managers' verdicts on revisions, so that a rollback restores one that has worked. Pure. */
 import type { RevisionJson } from '#services/shared/api-types/history';
 
-type Outcome = NonNullable<RevisionJson['Outcome']>;
-
-/** A daemon of version 0.6.0 names no outcomes, so they follow from the rollouts and releases. */
-export function withOutcomes<T extends RevisionJson>(revisions: readonly T[]): T[] {
-  const all: T[] = [];
-  for (const one of revisions) all.push({ ...one, Outcome: one.Outcome ?? outcomeOf(one, all) });
-  return all;
-}
-
-function outcomeOf(revision: RevisionJson, earlier: readonly RevisionJson[]): Outcome {
-  const { Release, State, Restored, Image } = revision;
-  if (Release?.State === 'aborted') return 'aborted';
-  if (State === 'completed') return 'worked';
-  if (State === 'failed' || State === 'paused') return 'failed';
-  if (State === 'updating') return 'open';
-  const origin = Restored ? earlier.find(({ Revision }) => Revision === Restored) : earlier.at(-1);
-  const inherited = origin?.Image === Image ? origin.Outcome : undefined;
-  if (State === undefined || Restored || inherited === 'aborted') return inherited ?? 'worked';
-  return 'unfinished';
-}
-
 export function hasWorked({ Outcome = 'worked' }: RevisionJson): boolean {
   return Outcome === 'worked';
 }

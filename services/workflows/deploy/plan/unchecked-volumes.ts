@@ -55,7 +55,7 @@ export async function uncheckedFindings(
   const paths = await anonymousPathsOf(client, before);
   const finding = { Kind: 'files-unchecked', Name } as const;
   const doubt = `the daemon does not tell whether service ${Name} has written files to`;
-  const way = 'Upgrade the daemon, or let its proxy pass /shoal/v1/anonymous-volumes';
+  const way = 'If shoald is behind a proxy, let that pass /shoal/v1/anonymous-volumes';
   if (paths === undefined)
     return [{ ...finding, Harm: 'none', Text: `${doubt} anonymous volumes`, Remedy: way }];
   const caches = readStored(Labels, settings.volumesShared).map(normalPath);

@@ -1,4 +1,4 @@
-/** Reads the copies of stacks. Docker and older daemons have none. */
+/** Reads the copies of stacks. Docker has none. */
 
 import type { CopyJson } from '#services/shared/api-types/copies';
 import {

@@ -77,12 +77,15 @@ test('a task fails → its last lines on standard error, also with --quiet', asy
   }
 });
 
-test('a task with secrets fails → only the masked output is quoted, and none of an older daemon', async () => {
+test('a task with secrets fails → only the masked output is quoted, or none', async () => {
   const Spec = { ContainerSpec: { Secrets: [{ SecretID: 'x' }] } };
   const headers = { [refusedHeader]: 'unknown-path' };
   const cases = [
     [{ type: 'text/plain', body: 'password ***\n' }, /\| password \*\*\*\n/],
-    [{ status: 404, headers, body: { message: 'page not found' } }, /too old to mask/],
+    [
+      { status: 404, headers, body: { message: 'page not found' } },
+      /failed on node w1/,
+    ],
   ] as const;
   for (const [answer, expected] of cases) {
     const logs = {

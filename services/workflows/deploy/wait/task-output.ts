@@ -42,11 +42,8 @@ export async function* outputOf(
     .catch((error: unknown) => {
       // A Docker Engine has no masks, and not every user may follow masked output.
       if (!isUnknownPath(error) && !hasStatus(error, 403)) throw error;
-      if (!Spec?.ContainerSpec?.Secrets?.length)
-        return client.open('GET', path`/tasks/${ID}/logs`, options);
-      throw isUnknownPath(error)
-        ? new Error("the daemon is too old to mask the task's secrets")
-        : error;
+      if (Spec?.ContainerSpec?.Secrets?.length) throw error;
+      return client.open('GET', path`/tasks/${ID}/logs`, options);
     });
   const isFramed = answer.headers['content-type'] === 'application/vnd.docker.multiplexed-stream';
   yield* linesIn((isFramed ? readFrames : unframed)(chunksOf(answer)));

@@ -31,7 +31,7 @@ function answerStat({ answerHeaders }: ApiRequest, stat: PathStat): void {
   const mtime = new Date(modifiedMs).toISOString();
   const text = JSON.stringify({ name, size, mode, mtime, linkTarget });
   answerHeaders.set('X-Docker-Container-Path-Stat', Buffer.from(text).toString('base64'));
-  if (stat.canKeepNewer) answerHeaders.set('Shoal-Keep-Newer', 'yes');
+  answerHeaders.set('Shoal-Keep-Newer', 'yes');
 }
 
 export async function statFile(request: ApiRequest, files: CopiedFiles): Promise<Answer> {
