@@ -1,13 +1,13 @@
 /** Reads a container's rotated log in order, from any position. */
 import { forEachFrame, type StoredBlock } from './block.ts';
 import { type FrameHead, frameHeadBytes } from './frame.ts';
-import { packedBlocks, packedFrameBytesMax } from './packed.ts';
+import { packedFrameBytesMax } from './packed.ts';
 import {
+  blocksOf,
   firstLineMs,
   listSegments,
   nextSegment,
   openSegment,
-  plainBlocks,
   type Segment,
 } from './segment-files.ts';
 
@@ -90,7 +90,7 @@ export class Cursor {
       const next = await nextSegment(this.#folder, this.#segment);
       if (next === undefined) return;
       // The next file exists, so this one is complete: read what was appended since.
-      if (this.#file?.isPacked === false) yield* this.#readRest(this.#file);
+      if (this.#file?.form === 'plain') yield* this.#readRest(this.#file);
       await this.close();
       this.#file = await openSegment(this.#folder, next);
       this.#segment = next;
@@ -103,10 +103,9 @@ export class Cursor {
     this.#file = undefined;
   }
 
-  async *#readRest({ handle, isPacked }: Segment): AsyncGenerator<StoredBlock> {
-    let end = isPacked ? 0 : this.#offset;
-    const blocks = isPacked ? packedBlocks(handle) : plainBlocks(handle, end, this.#buffer);
-    for await (const block of blocks) {
+  async *#readRest(file: Segment): AsyncGenerator<StoredBlock> {
+    let end = file.form === 'plain' ? this.#offset : 0;
+    for await (const block of blocksOf(file, end, this.#buffer)) {
       end += block.frameBytes;
       if (end <= this.#offset) continue;
       this.#offset = end;

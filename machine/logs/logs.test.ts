@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
-import { statSync } from 'node:fs';
+import fs, { statSync } from 'node:fs';
 import {
   appendFile,
   type FileHandle,
   mkdtemp,
   open,
   readdir,
+  readFile,
   rm,
   stat,
   truncate,
@@ -14,6 +15,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { gzipSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { must } from '#lib/assert';
 import { sum } from '#lib/collections';
@@ -30,7 +32,7 @@ import { lineBytesMax, pieceEnds } from './line-splitter.ts';
 import { LogCollector, type WatchFolder } from './log-collector.ts';
 import { readLog } from './log-reader.ts';
 import { createBlock, LineTimes } from './raw-copier.ts';
-import { listSegments, removeSegment, segmentPath } from './segment-files.ts';
+import { firstLineMs, listSegments, removeSegment, segmentPath } from './segment-files.ts';
 import { SegmentWriter } from './segments.ts';
 
 const limits: LogLimits = {
@@ -216,6 +218,30 @@ describe('container log', () => {
       );
       assert.ok(sum(sizes) <= limits.segmentBytesMax * limits.segmentsMax);
       assert.deepEqual(await read(folder, { stdout: false }), [], 'copied once, long ago');
+    }));
+
+  it('a gzip file of an earlier version, and a disk that takes no byte → all lines are readable', (t) =>
+    inFolder(async (folder) => {
+      const { stdout } = await createRawFiles(folder);
+      const lines = Array.from({ length: 30_000 }, (_, index) => `${index}\n`);
+      const large: LogLimits = { ...limits, segmentBytesMax: 1 << 24 };
+      const log = await ContainerLog.open(folder, large, deps);
+      await appendFile(stdout, lines.join(''));
+      while (await log.copyBatch(false));
+      await log.close();
+      const path = segmentPath(folder, 1);
+      const packed = gzipSync(await readFile(path));
+      await writeFile(`${path}.gz`, packed);
+      await rm(path);
+      const full = Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
+      for (const name of ['write', 'writev'] as const) {
+        t.mock.method(fs, name, (...all: unknown[]) => (all.at(-1) as (e: Error) => void)(full));
+      }
+      assert.deepEqual(await read(folder), lines);
+      assert.deepEqual(await read(folder, { tail: 2 }), lines.slice(-2));
+      assert.ok((await firstLineMs(folder, 1)) > 0, 'a reader may stop early');
+      await truncate(`${path}.gz`, packed.length >> 1);
+      await assert.rejects(read(folder), { code: 'Z_BUF_ERROR' });
     }));
 
   it('rotation with compression → fewer bytes on disk, all lines readable from any place', () =>

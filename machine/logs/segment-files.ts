@@ -3,10 +3,9 @@
  * `1.log.zst`, whose time of modification is that of its last line. Version 0.6.0 wrote `1.log.gz`.
  */
 
-import { createReadStream, createWriteStream } from 'node:fs';
 import { type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
+import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { unlessMissing } from '#lib/errors';
 import { freeBuffer } from '#lib/memory/collector';
@@ -27,7 +26,11 @@ export function packedPath(folder: string, number: number): string {
   return `${segmentPath(folder, number)}.zst`;
 }
 
-/** The names that a file can have, in the order in which it gets them. */
+/** The forms of a file, in the order in which it gets them. */
+const forms = ['plain', 'gzip', 'packed'] as const;
+type Form = (typeof forms)[number];
+
+/** The name of each form. */
 function pathsOf(folder: string, number: number): readonly [string, string, string] {
   const plain = segmentPath(folder, number);
   return [plain, `${plain}.gz`, packedPath(folder, number)];
@@ -42,7 +45,7 @@ export async function listSegments(folder: string): Promise<readonly number[]> {
 }
 
 export interface SegmentFacts {
-  readonly form: 'plain' | 'gzip' | 'packed';
+  readonly form: Form;
   readonly bytes: number;
   readonly modifiedMs: number;
 }
@@ -52,7 +55,6 @@ export async function describeSegment(
   folder: string,
   number: number,
 ): Promise<SegmentFacts | undefined> {
-  const forms = ['plain', 'gzip', 'packed'] as const;
   for (const [index, path] of pathsOf(folder, number).entries()) {
     const found = await stat(path, { throwIfNoEntry: false });
     if (found === undefined) continue;
@@ -75,37 +77,20 @@ export async function nextSegment(folder: string, number: number): Promise<numbe
 
 export interface Segment {
   readonly handle: FileHandle;
-  readonly isPacked: boolean;
+  readonly form: Form;
 }
 
 /** Opens a file for reading. Returns undefined if it was removed. */
 export async function openSegment(folder: string, number: number): Promise<Segment | undefined> {
-  const [plainPath, gzipPath, packed] = pathsOf(folder, number);
-  const plain = await unlessMissing(open(plainPath, 'r'));
-  if (plain !== undefined) return { handle: plain, isPacked: false };
-  const handle = await unlessMissing(open(packed, 'r'));
-  if (handle !== undefined) return { handle, isPacked: true };
-  const copy = await unlessMissing(openGzip(gzipPath));
-  return copy && { handle: copy, isPacked: false };
-}
-
-let copies = 0;
-
-/** Returns an uncompressed copy without a name. */
-async function openGzip(path: string): Promise<FileHandle> {
-  await stat(path);
-  const copy = `${path}.${process.pid}.${copies++}.tmp`;
-  try {
-    const target = createWriteStream(copy, { flags: 'wx', mode: 0o600 });
-    await pipeline(createReadStream(path), createGunzip(), target);
-    return await open(copy, 'r');
-  } finally {
-    await rm(copy, { force: true });
+  for (const [index, path] of pathsOf(folder, number).entries()) {
+    const handle = await unlessMissing(open(path, 'r'));
+    if (handle !== undefined) return { handle, form: forms[index] ?? 'packed' };
   }
+  return undefined;
 }
 
 /** Yields the complete frames of an uncompressed file. `buffer` must hold the longest frame. */
-export async function* plainBlocks(
+async function* plainBlocks(
   handle: FileHandle,
   start: number,
   buffer: Buffer,
@@ -120,12 +105,52 @@ export async function* plainBlocks(
   }
 }
 
+/** Unlike a read stream, this leaves the handle open if the reader stops early. */
+async function* chunksOf(handle: FileHandle): AsyncGenerator<Buffer> {
+  for (let position = 0; ;) {
+    const { buffer, bytesRead } = await handle.read({ position });
+    if (bytesRead === 0) return;
+    position += bytesRead;
+    yield buffer.subarray(0, bytesRead);
+  }
+}
+
+/** Like `plainBlocks`, for a gzip file. It is unpacked in memory, because the disk may be full. */
+async function* gzipBlocks(handle: FileHandle, bytesMax: number): AsyncGenerator<StoredBlock> {
+  // An error of either stream ends the iteration.
+  const unpacked = pipeline(chunksOf(handle), createGunzip(), () => {});
+  await using chunks = unpacked[Symbol.asyncIterator]();
+  let rest = Buffer.alloc(0);
+  for (;;) {
+    while (rest.length < bytesMax) {
+      const { done, value } = await chunks.next();
+      if (done) break;
+      rest = Buffer.concat([rest, value]);
+    }
+    const block = storedFrames(rest.subarray(0, bytesMax), rest.length >= bytesMax);
+    if (block === undefined) return;
+    rest = rest.subarray(block.frameBytes);
+    yield block;
+  }
+}
+
+/** A compressed file is read from its beginning, an uncompressed one from `start`. */
+export function blocksOf(
+  { handle, form }: Segment,
+  start: number,
+  buffer: Buffer,
+): AsyncGenerator<StoredBlock> {
+  if (form === 'plain') return plainBlocks(handle, start, buffer);
+  return form === 'gzip' ? gzipBlocks(handle, buffer.length) : packedBlocks(handle);
+}
+
 /** Yields all blocks of a file, and none if it was removed. */
 export async function* segmentBlocks(folder: string, number: number): AsyncGenerator<StoredBlock> {
   const segment = await openSegment(folder, number);
   if (segment === undefined) return;
   await using handle = segment.handle;
-  if (segment.isPacked) yield* packedBlocks(handle);
+  if (segment.form === 'packed') yield* packedBlocks(handle);
+  else if (segment.form === 'gzip') yield* gzipBlocks(handle, packedFrameBytesMax);
   else {
     const buffer = Buffer.allocUnsafe(packedFrameBytesMax);
     try {
