@@ -13,6 +13,7 @@ import type { Random } from '#lib/random';
 import { abortable } from '#lib/signal';
 import { printable } from '#lib/text/printable';
 import type { NodeDisk } from '#machine/conditions/disk-watch';
+import { deepEqual } from '#model/base/equal';
 import { isActive, isTerminal } from '#model/base/task-state';
 import { msOfDuration, timestampOfMs } from '#model/base/time';
 import { hasReadyCheck } from '#model/probes/ready';
@@ -303,7 +304,7 @@ export class Runner {
         );
         this.#health = this.#currentHealth();
         this.#completeRestart();
-        this.#addAnonymousPaths();
+        this.#refreshContainerStatus();
         break;
       case 'prepare': {
         this.#imageNote = '';
@@ -391,13 +392,12 @@ export class Runner {
     if (state === TaskState.RUNNING) this.#report(state, restartedMessage);
   }
 
-  /** Versions before 0.4.0 did not report them, and a running task reports nothing by itself. */
-  #addAnonymousPaths(): void {
-    const { container, state } = this.#status;
-    if (state !== TaskState.RUNNING || container?.anonymousPaths.length !== 0) return;
-    const anonymousPaths = this.#deps.executor.anonymousPaths?.(this.#task) ?? [];
-    if (anonymousPaths.length === 0) return;
-    this.#amend({ container: { ...container, anonymousPaths } });
+  /** A running task reports nothing by itself, so a saved status may lack facts of its container. */
+  #refreshContainerStatus(): void {
+    const before = this.#status;
+    if (before.state !== TaskState.RUNNING || this.#container.kind !== 'running') return;
+    const now = containerStatusOf(this.#task, this.#container, before, this.#deps.executor);
+    if (!deepEqual(now.container, before.container)) this.#amend(now);
   }
 
   #handleWatchOutcome(outcome: WatchOutcome): void {
