@@ -190,12 +190,20 @@ test('protections: any changes, confirmations and elections → exactly the node
   await fc.assert(property, { seed: 1, numRuns: runs(200) });
 });
 
-test('protections: an upgrade, a join, an election, another option → no node lags; only the first two write', async (t) => {
+test('protections: no leader has stored a ledger → each node lags until it has confirmed', async (t) => {
   const swarm = await Swarm.start();
   t.after(() => swarm.stop());
   await swarm.set('a', 'users', 'staff');
   await swarm.elect(1);
+  assert.deepEqual(swarm.lagging('a'), nodeIds);
+  for (const id of nodeIds) await swarm.confirm(id);
   assert.deepEqual(swarm.lags, []);
+});
+
+test('protections: a join, an election, another option → no node lags; only the join writes', async (t) => {
+  const swarm = await Swarm.start();
+  t.after(() => swarm.stop());
+  await swarm.elect(1);
   await swarm.set('a', 'limit', '5/s');
   for (const id of nodeIds) await swarm.confirm(id);
   await swarm.join('n4', 4);

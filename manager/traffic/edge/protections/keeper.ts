@@ -80,15 +80,12 @@ export class ProtectionKeeper extends ReconcileLoop {
 
   /** Call with each new version of the gateway table. */
   follow(table: GatewayTable): void {
-    const isFirst = this.#firstVersion === undefined;
     this.#firstVersion ??= table.version;
     const isStored = confirmations.get(this.#deps.store.view, confirmationsKey) !== undefined;
     const isUnused = this.#table === undefined && !isStored;
     if (isUnused && [...table.services.values()].every(({ routes }) => routes.length === 0)) return;
     this.#table = table;
-    // Leaders before version 0.5.0 keep no ledger. An upgrade must not name the nodes that restart.
-    const serial = isFirst && !isStored ? 0 : this.#serialOf(table.version);
-    this.#ledger = withTable(this.#ledger, table, serial);
+    this.#ledger = withTable(this.#ledger, table, this.#serialOf(table.version));
     this.wake();
   }
 
