@@ -128,11 +128,7 @@ function listed(view: ReadTx, followed: FollowedStack): FollowedStack {
   const departures = departuresOf(view, stack);
   const status =
     followed.status && shown(followed.status, storedDeployments(view, stack).at(-1), departures);
-  // A commit that has changed nothing has no record from 0.5.0.
-  const isDeployed = status?.state === GitStatusState.DEPLOYED;
-  const runningCommit = isDeployed
-    ? status.commit
-    : runningCommitOf(allDeployments(view, stack), departures);
+  const runningCommit = runningCommitOf(allDeployments(view, stack), departures);
   const { status: stored = GitStatus.create() } = followed;
   const isRetryable = !isOpen(stored) && stored.state !== GitStatusState.DEPLOYED;
   const isCancelled =

@@ -152,6 +152,7 @@ for (const state of [State.DEPLOYED, State.FAILED]) {
     await world.elect();
     await world.pass();
     assert.deepEqual([world.runs.length, (await world.shown()).status?.state], [1, state]);
+    assert.equal((await world.shown()).runningCommit, first);
   });
 }
 
