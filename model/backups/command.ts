@@ -7,9 +7,6 @@ import { readStored } from '../settings/read.ts';
 import { settings } from '../settings/table.ts';
 import { mountsWithBackups } from './labels.ts';
 
-/** Begins the notes of a node that outlast their step. Only nodes up to 0.6.0 send such a note. */
-export const warningPrefix = 'warning: ';
-
 /** The line breaks end a comment, and the subshell confines an `exit` or a `cd`. */
 function enclosed(command: string): string {
   return `(\n${command}\n)`;

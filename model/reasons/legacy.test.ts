@@ -5,18 +5,9 @@ import { legacyTaskReason, legacyUpdateReason } from './legacy.ts';
 import { type Reason, sentenceOf, updateMessageOf } from './sentences.ts';
 import { statusFor } from './task.ts';
 
-const place = { volume: 'db', hostname: 'w1' };
 const reasons: readonly Reason[] = [
   { code: 'no-node' },
   { code: 'no-node', detail: 'insufficient resources on 1 node', oldTask: 'stopping' },
-  { code: 'volume-away', ...place, obstacle: 'which is w2 (new)', detail: 'wait (or not)' },
-  { code: 'volume-away', ...place, obstacle: 'which is full', oldTask: 'in-the-way' },
-  { code: 'volume-in-operation', ...place, obstacle: 'where it is being moved' },
-  {
-    code: 'volume-in-use',
-    ...place,
-    obstacle: 'where the task that it replaces is still being stopped',
-  },
   { code: 'service-awaited', service: 'registry', detail: 'start' },
   { code: 'service-missing', service: 'db' },
   { code: 'service-result-unknown', service: 'db' },

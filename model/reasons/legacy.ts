@@ -8,9 +8,6 @@ import type { Reason, ReasonCode } from './sentences.ts';
 
 /** The first that fits counts. Errors may quote anything, so patterns for their start come first. */
 const taskPatterns: readonly (readonly [RegExp, ReasonCode])[] = [
-  [/^no suitable node \(volume "[^"]*" is on node [^,]*, where it is being/, 'volume-in-operation'],
-  [/^no suitable node \(volume "[^"]*" is on node [^,]*, where the task that/, 'volume-in-use'],
-  [/^no suitable node \(volume "[^"]*" is on node [^,]*, /, 'volume-away'],
   [/^no suitable node/, 'no-node'],
   [/^starts with/, 'without-data'],
   [/^waiting for service [^\s,]+, which does not exist/, 'service-missing'],
@@ -33,14 +30,10 @@ const taskPatterns: readonly (readonly [RegExp, ReasonCode])[] = [
   [/^host port |port is already allocated|address already in use/, 'port-taken'],
 ];
 
-/** Such a sentence names no node by its id. */
 export function legacyTaskReason(err: string): Reason {
   const code = taskPatterns.find(([pattern]) => pattern.test(err))?.[1] ?? 'other';
   const [, service = ''] = /^waiting for service ([^\s,]+)/.exec(err) ?? [];
-  const [head = ''] = err.split(': the task waits for its data; ', 1);
-  const [, volume = '', hostname = '', obstacle = ''] =
-    /^no suitable node \(volume "([^"]*)" is on node ([^,]*), (.*)\)/.exec(head) ?? [];
-  return { code, service, volume, hostname, obstacle, oldTask: oldTaskIn(err) };
+  return { code, service, oldTask: oldTaskIn(err) };
 }
 
 function oldTaskIn(err: string): NonNullable<Reason['oldTask']> {

@@ -6,7 +6,6 @@ import { isReady } from '#manager/data/volumes/nodes';
 import { type ServiceVolume, serviceVolumes } from '#manager/state/places/inventory';
 import type { ReadTx } from '#manager/state/store/types';
 import { recoveryCommand, recoveryOf } from '#manager/tasks/scheduler/volumes/recovery';
-import { warningPrefix } from '#model/backups/command';
 import { damageWarning, endangersBackups, isDamagedBackup } from '#model/backups/damage';
 import { parseBackupPolicy } from '#model/backups/policy';
 import { backupTargets, targetName } from '#model/backups/targets';
@@ -155,7 +154,6 @@ function configuredStatus(facts: Facts, volume: ConfiguredVolume): VolumeBackupS
       delayOf(facts, volume) ??
       coveredWarning(facts.view, nodeId, name) ??
       disagreementOf(volume) ??
-      cautionOf(facts.attempts.get(tracked?.id ?? '')) ??
       '',
   });
 }
@@ -192,10 +190,6 @@ function delayOf({ view, nowMs, busy }: Facts, volume: ConfiguredVolume): string
   if (!isReady(view.node.get(nodeId))) return `${overdue}: node ${hostname} is not ready`;
   const operation = busy.get(placeKey(volume));
   return operation ? `${overdue}: an earlier ${verbOf(operation)} has not ended` : overdue;
-}
-
-function cautionOf(attempt: VolumeOperation | undefined): string | undefined {
-  return attempt?.notes.find((note) => note.startsWith(warningPrefix))?.slice(warningPrefix.length);
 }
 
 function disagreementOf({ service, rival }: ConfiguredVolume): string | undefined {

@@ -8,7 +8,6 @@ import { serviceVolumes } from '#manager/state/places/inventory';
 import type { WriteTx } from '#manager/state/store/types';
 import { imageTasks } from '#manager/tasks/scheduler/volumes/destination';
 import { stackLabel, stackOf } from '#model/access/roles';
-import { warningPrefix } from '#model/backups/command';
 import {
   damagedDownload,
   noteDamage,
@@ -360,7 +359,6 @@ export class OperationCalls {
     let last = VolumeProgress.create();
     for await (const progress of stream) {
       last = progress;
-      if (last.note.startsWith(warningPrefix)) this.#note(last.note);
       attempt.onProgress(last.doneBytes, last.totalBytes, printable(last.note, noteCharsMax));
     }
     return last;

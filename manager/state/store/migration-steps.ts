@@ -11,7 +11,7 @@ import {
 import { legacyTaskReason, legacyUpdateReason } from '#model/reasons/legacy';
 import { StoredKind } from '#model/stored/stored-kind';
 import { normalSource } from '#model/volumes/normal-path';
-import { ReplicaVolumes, TaskReason, TaskState } from '#proto/gen/swarm';
+import { ReplicaVolumes, TaskReason, TaskState, VolumeOperation } from '#proto/gen/swarm';
 import type { Objects, TableName } from './types.ts';
 
 interface StepOf<T extends TableName> {
@@ -82,10 +82,41 @@ const folderPaths: Step = {
   },
 };
 
+/**
+ * Versions up to 0.4.0 named the node of an awaited volume only in the sentence, and later ones have
+ * copied the names from there. The task now simply has no node, until the scheduler says why.
+ */
+const awaitedVolume: Step = {
+  table: 'task',
+  migrate(task) {
+    const { status } = task;
+    if (!status?.reason?.volume || status.reason.nodeId !== '') return undefined;
+    const reason = TaskReason.create({ code: 'no-node', oldTask: status.reason.oldTask });
+    return { ...task, status: { ...status, reason } };
+  },
+};
+
+const operations = new StoredKind('shoal.volume-operation', VolumeOperation, { isUncached: true });
+const warningPrefix = /^(warning: )+/;
+
+/** Nodes up to 0.6.0 marked some notes of a backup as warnings. */
+const backupNotes: Step = {
+  table: 'resource',
+  migrate(resource) {
+    if (resource.kind !== operations.kind) return undefined;
+    const operation = operations.of(resource);
+    if (!operation.notes.some((note) => warningPrefix.test(note))) return undefined;
+    const notes = operation.notes.map((note) => note.replace(warningPrefix, ''));
+    return { ...resource, payload: operations.resourceOf('', { ...operation, notes }).payload };
+  },
+};
+
 export const steps: readonly Step[] = [
   defaultHeartbeat,
   fullNetwork,
   taskReason,
   updateReason,
   folderPaths,
+  awaitedVolume,
+  backupNotes,
 ];

@@ -25,9 +25,11 @@ import {
   StoreSnapshot,
   StoreTransaction,
   Task,
+  TaskReason,
   TaskState,
   TaskStatus,
   UpdateStatus,
+  VolumeOperation,
   VolumePlace,
 } from '#proto/gen/swarm';
 import { runs } from '#test/support/runs';
@@ -82,6 +84,28 @@ const records = fc.tuple(id, paths).map(([key, names]): Written => {
   return { table: 'resource', object: folders.resourceOf(key, ReplicaVolumes.create({ places })) };
 });
 
+const operations = new StoredKind('shoal.volume-operation', VolumeOperation);
+const backup = operations.resourceOf('o', VolumeOperation.create({ notes: ['warning: a', 'b'] }));
+
+const waitText = 'no suitable node (volume "db" is on node w1, which is down)';
+
+function waitingTask(nodeId?: string): Task {
+  const place = { volume: 'db', hostname: 'w1', nodeId: nodeId ?? '' };
+  const reason = TaskReason.create({ code: 'volume-away', ...place });
+  const status = {
+    state: TaskState.PENDING,
+    err: waitText,
+    ...(nodeId !== undefined && { reason }),
+  };
+  return Task.create({ id: 't', status: TaskStatus.create(status) });
+}
+
+/** Their steps drop a detail, so the tests of the meaning leave them out. */
+const simplified = fc.constantFrom<Written>(
+  { table: 'resource', object: backup },
+  { table: 'task', object: waitingTask('') },
+);
+
 function nodeOf(level: number): Written {
   const description = NodeDescription.create({ level, networkTables: true });
   return { table: 'node', object: Node.create({ id: 'n', description }) };
@@ -130,8 +154,8 @@ function encoded(history: readonly Written[]): Buffer {
   );
 }
 
-/** What version 0.6.0 makes of the objects. It compares paths only with those of other records. */
-function meaningIn060(snapshot: StoreSnapshot): unknown {
+/** What the objects meant without a migration. Paths were compared only with those of other records. */
+function formerMeaning(snapshot: StoreSnapshot): unknown {
   return {
     heartbeats: snapshot.clusters.map(({ spec }) => {
       const ms = msOfDuration(spec?.dispatcher?.heartbeatPeriod ?? durationOfMs(0));
@@ -165,7 +189,7 @@ function meaningOf(view: ReadTx): unknown {
 
 test('migration: any object → a second pass changes nothing, and each step has had work', async () => {
   const used = new Set<unknown>();
-  const property = fc.property(olds, ({ table, object }) => {
+  const property = fc.property(fc.oneof(olds, simplified), ({ table, object }) => {
     const once = migrated(table, object);
     assert.equal(migrated(table, once), once);
     assert.deepEqual([once.id, once.meta], [object.id, object.meta]);
@@ -174,6 +198,22 @@ test('migration: any object → a second pass changes nothing, and each step has
   });
   await fc.assert(property, { seed: 1, numRuns: 300 });
   assert.equal(used.size, steps.length, 'the test has an old form for each step');
+});
+
+test('migration: a task waits for a volume → its reason has the id of the node, or no volume', () => {
+  for (const old of [waitingTask(), waitingTask('')]) {
+    const { status } = migrated('task', old);
+    assert.deepEqual(
+      [status?.err, status?.reason],
+      [waitText, TaskReason.create({ code: 'no-node' })],
+    );
+  }
+  const current = waitingTask('n');
+  assert.equal(migrated('task', current), current);
+});
+
+test('migration: a note of a backup is marked as a warning → it is an ordinary note', () => {
+  assert.deepEqual(operations.of(migrated('resource', backup)).notes, ['a', 'b']);
 });
 
 test('migration: a log, a backup or an import of old forms → all mean what they did', async () => {
@@ -188,7 +228,7 @@ test('migration: a log, a backup or an import of old forms → all mean what the
       }
     });
     for (const { view } of [follow(follower(), history), restored, leader]) {
-      assert.deepEqual(meaningOf(view), meaningIn060(StoreSnapshot.decode(backup)));
+      assert.deepEqual(meaningOf(view), formerMeaning(StoreSnapshot.decode(backup)));
     }
   });
   await fc.assert(property, options);
@@ -211,11 +251,11 @@ test('migration: a crash after a snapshot at any point → the same objects and 
   await fc.assert(property, options);
 });
 
-test('migration: no node is too old → a snapshot has the new forms, and 0.6.0 reads the same', async () => {
+test('migration: no node is too old → a snapshot has the new forms, which mean the same', async () => {
   const property = fc.property(histories, async (history) => {
     const all = [...history, upgraded];
     const saved = StoreSnapshot.decode(await snapshotOf(follow(follower(), all)));
-    assert.deepEqual(meaningIn060(saved), meaningIn060(StoreSnapshot.decode(encoded(all))));
+    assert.deepEqual(formerMeaning(saved), formerMeaning(StoreSnapshot.decode(encoded(all))));
     for (const table of ['cluster', 'service', 'task', 'resource'] as const) {
       for (const object of saved[`${table}s`]) assert.equal(migrated(table, object), object);
     }

@@ -217,7 +217,6 @@ export function volumesAllow({ code, volume, nodeId }: Reason, { id }: NodeInfo)
 export interface AwaitedVolume {
   readonly reason: string;
   readonly name: string;
-  /** Empty if a leader up to version 0.4.0 has written the task last. */
   readonly nodeId: string;
   /** The host name of the volume's node or, if it has none, its id. */
   readonly hostname: string;

@@ -1,6 +1,5 @@
 /** The operations on volumes, and drains, as the API shows them. */
 import { must } from '#lib/assert';
-import { warningPrefix } from '#model/backups/command';
 import type { Finding } from '#model/base/finding';
 import { rfc3339 } from '#model/base/time';
 import { nodeStateText } from '#model/events/state-texts';
@@ -36,7 +35,7 @@ function kindText({
 
 export function operationJson(status: VolumeOperationStatus) {
   const operation = must(status.operation, 'control returns the operation');
-  const notes = operation.notes.map((note) => note.replace(new RegExp(`^${warningPrefix}`), ''));
+  const { notes } = operation;
   return {
     ID: operation.id,
     Kind: kindText(operation),

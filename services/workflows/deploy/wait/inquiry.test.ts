@@ -82,10 +82,7 @@ test('a task with secrets fails → only the masked output is quoted, or none', 
   const headers = { [refusedHeader]: 'unknown-path' };
   const cases = [
     [{ type: 'text/plain', body: 'password ***\n' }, /\| password \*\*\*\n/],
-    [
-      { status: 404, headers, body: { message: 'page not found' } },
-      /failed on node w1/,
-    ],
+    [{ status: 404, headers, body: { message: 'page not found' } }, /failed on node w1/],
   ] as const;
   for (const [answer, expected] of cases) {
     const logs = {
