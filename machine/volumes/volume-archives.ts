@@ -28,7 +28,7 @@ export interface RestoreRequest {
 }
 
 /** `users` are the names of tasks or containers. */
-export function inUseRefusal(name: string, users: readonly string[]): ShoalError {
+function inUseRefusal(name: string, users: readonly string[]): ShoalError {
   const reason = `volume is in use - [${users.join(', ')}]`;
   const advice = 'stop them first, or add --yes to replace their files while they run';
   const details = refusedAs('volume-in-use');

@@ -1,10 +1,10 @@
 /** Finds the volumes that have backup settings in the mounts of services. Pure. */
 
+import { joinCommands } from '#manager/model/backup-command';
 import { type ServiceVolume, serviceVolumes } from '#manager/state/places/inventory';
 import { tasksOf } from '#manager/state/places/records';
 import type { ReadTx } from '#manager/state/store/types';
 import { stackOf } from '#model/access/roles';
-import { joinCommands } from '#model/backups/command';
 import { backupLabelsOf, mountsWithBackups } from '#model/backups/labels';
 import { type BackupPolicy, backupPolicyOf, type Quiesce } from '#model/backups/policy';
 import { defaultTarget, targetName } from '#model/backups/targets';

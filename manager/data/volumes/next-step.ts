@@ -2,8 +2,9 @@
  * Decides what an operation does next. Pure. The phase is in the store; what has been done within
  * the phase is in the leader's memory, and a new leader does it again.
  */
+
+import { taskForCommand } from '#manager/model/backup-command';
 import type { ReadTx } from '#manager/state/store/types';
-import { taskForCommand } from '#model/backups/command';
 import { isLost } from '#model/node/basics';
 import { defersTasks } from '#model/rebuild/record';
 import { holderOf } from '#model/volumes/operations';

@@ -1,11 +1,11 @@
 /** The command that runs before a backup, and the task in which it may run. */
 
+import { mountsWithBackups } from '#model/backups/labels';
+import { observedState } from '#model/base/task-state';
+import { isOneOff } from '#model/service/one-off';
+import { readStored } from '#model/settings/read';
+import { settings } from '#model/settings/table';
 import { type Task, TaskState } from '#proto/gen/swarm';
-import { observedState } from '../base/task-state.ts';
-import { isOneOff } from '../service/one-off.ts';
-import { readStored } from '../settings/read.ts';
-import { settings } from '../settings/table.ts';
-import { mountsWithBackups } from './labels.ts';
 
 /** The line breaks end a comment, and the subshell confines an `exit` or a `cd`. */
 function enclosed(command: string): string {
