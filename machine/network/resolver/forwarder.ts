@@ -17,6 +17,7 @@ import {
   responseCodes,
   type Transport,
   withId,
+  withoutHopOptions,
 } from './packet.ts';
 
 /** Silent servers to remember, for all containers of the node. */
@@ -89,7 +90,7 @@ export class Forwarder {
     address: string,
     signal: AbortSignal,
   ): Promise<Buffer | undefined> {
-    const message = withId(query.bytes, this.#deps.random.integer(2 ** 16));
+    const message = withId(withoutHopOptions(query.bytes), this.#deps.random.integer(2 ** 16));
     try {
       const upstream = { address, port: this.#port };
       const answer = await this.#deps.exchange(message, upstream, transport, signal);

@@ -1,6 +1,6 @@
 /**
  * Parses queries and renders answers. Only the question of a message is decoded. Forwarded messages
- * stay as they are, so that unknown options are kept.
+ * lose some EDNS options, and otherwise stay as they are, so that unknown records are kept.
  */
 import {
   type Answer,
@@ -52,11 +52,18 @@ export type Incoming =
 
 const headerBytes = 12;
 const questionCountAt = 4;
+const additionalCountAt = 10;
 /** Type and class. */
 const questionTailBytes = 4;
 /** Type, class, time to live and the length of the data. */
 const recordHeadBytes = 10;
 const ednsType = 41;
+/** SIG(0) and TSIG. */
+const signatureTypes = [24, 250];
+/** The code and the length of an EDNS option. */
+const optionHeadBytes = 4;
+/** The client's subnet (RFC 7871) and extended errors (RFC 8914) are meant for the far end. */
+const forwardedOptions = [8, 15];
 const opcodeMask = 0x7800;
 const responseBit = 0x8000;
 const recursionDesiredBit = 0x0100;
@@ -75,13 +82,15 @@ export function readQuery(bytes: Buffer, transport: Transport): Incoming {
   const questionEnd = endOfName(bytes, headerBytes) + questionTailBytes;
   const question = questionEnd <= bytes.length ? decodeQuestion(bytes, questionEnd) : undefined;
   if (question === undefined) return { kind: 'malformed' };
-  const edns = findEdns(bytes, questionEnd);
+  const edns = recordsFrom(bytes, questionEnd).find(({ type }) => type === ednsType);
+  // In place of a class, the EDNS record says how much the client accepts.
+  const announcedBytes = edns && bytes.readUInt16BE(edns.head + 2);
   const query: Query = {
     id: bytes.readUInt16BE(0),
     question,
     isRecursionDesired: (flags & recursionDesiredBit) !== 0,
     hasEdns: edns !== undefined,
-    answerBytesMax: answerBytesMax(transport, edns?.payloadBytes),
+    answerBytesMax: answerBytesMax(transport, announcedBytes),
     bytes,
   };
   return { kind: 'query', query };
@@ -120,16 +129,59 @@ function endOfName(bytes: Buffer, start: number): number {
   return bytes.length;
 }
 
-/** Finds the EDNS record, which says how much the client accepts. Records have 11 bytes or more. */
-function findEdns(bytes: Buffer, start: number): { readonly payloadBytes: number } | undefined {
+interface RecordPlace {
+  readonly type: number;
+  /** The offset of the type, which follows the name. */
+  readonly head: number;
+  readonly end: number;
+}
+
+/** Finds the whole records from `start` on, without trusting the header's counts. */
+function recordsFrom(bytes: Buffer, start: number): RecordPlace[] {
+  const records: RecordPlace[] = [];
   for (let at = start; ;) {
     const head = endOfName(bytes, at);
-    if (head + recordHeadBytes > bytes.length) return undefined;
-    if (bytes.readUInt16BE(head) === ednsType) {
-      return { payloadBytes: bytes.readUInt16BE(head + 2) };
-    }
+    if (head + recordHeadBytes > bytes.length) return records;
     at = head + recordHeadBytes + bytes.readUInt16BE(head + recordHeadBytes - 2);
+    if (at > bytes.length) return records;
+    records.push({ type: bytes.readUInt16BE(head), head, end: at });
   }
+}
+
+/**
+ * Removes cookies and all unknown options, because EDNS options belong to one hop (RFC 6891). Once
+ * c-ares has got a cookie from a server, it drops the answers without one, such as our own. A signed
+ * message stays, because a change would make it invalid.
+ */
+export function withoutHopOptions(message: Buffer): Buffer {
+  const hasQuestion = message.readUInt16BE(questionCountAt) > 0;
+  const start = hasQuestion ? endOfName(message, headerBytes) + questionTailBytes : headerBytes;
+  const records = recordsFrom(message, start);
+  const edns = records.find(({ type }) => type === ednsType);
+  if (edns === undefined || records.some(({ type }) => signatureTypes.includes(type))) {
+    return message;
+  }
+  const optionsAt = edns.head + recordHeadBytes;
+  const kept = keptOptions(message.subarray(optionsAt, edns.end));
+  if (optionsAt + kept.length === edns.end) return message;
+  const result = Buffer.concat([message.subarray(0, optionsAt), kept]);
+  result.writeUInt16BE(kept.length, optionsAt - 2);
+  // Later records are optional, and moving them would break the pointers in their compressed names.
+  const dropped = records.length - 1 - records.indexOf(edns);
+  const count = message.readUInt16BE(additionalCountAt) - dropped;
+  result.writeUInt16BE(Math.max(count, 0), additionalCountAt);
+  return result;
+}
+
+function keptOptions(options: Buffer): Buffer {
+  const kept: Buffer[] = [];
+  for (let at = 0; at + optionHeadBytes <= options.length;) {
+    const end = at + optionHeadBytes + options.readUInt16BE(at + 2);
+    const isKept = end <= options.length && forwardedOptions.includes(options.readUInt16BE(at));
+    if (isKept) kept.push(options.subarray(at, end));
+    at = end;
+  }
+  return Buffer.concat(kept);
 }
 
 /** An answer that consists of the header only. */
@@ -277,7 +329,7 @@ export function codeOf(answer: Buffer): number {
 
 /** The upstream's answer with the client's id, truncated when it is too large for the client. */
 export function renderForwarded(query: Query, answer: Buffer): Buffer {
-  const copy = withId(answer, query.id);
+  const copy = withId(withoutHopOptions(answer), query.id);
   if (copy.length <= query.answerBytesMax) return copy;
   return truncated(encodeRecords(query, codeOf(answer), [], false));
 }
