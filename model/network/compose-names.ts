@@ -43,6 +43,7 @@ export function composeNamesOf(
     .map((entry) => entry.split('='))
     .filter((parts) => parts.length === 2 && parts.every(isAlias))
     .map(([alias = '', name = '']) => ({ alias, name }));
-  if (stack === '' && containerName === '' && links.length === 0) return undefined;
-  return { stack, containerName, links, taskNames: taskNamesOf(annotations, ofTasks) };
+  const taskNames = taskNamesOf(annotations, ofTasks);
+  const isEmpty = stack === '' && containerName === '' && links.length + taskNames.length === 0;
+  return isEmpty ? undefined : { stack, containerName, links, taskNames };
 }

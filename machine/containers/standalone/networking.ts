@@ -252,6 +252,7 @@ export class Networking {
       networks: [],
       ...this.#reachOf(record, node),
       nameservers: dns.nameservers,
+      search: dns.search,
       hardware: defaultEndpoint?.hardware,
       gatewayDevice: gatewayDeviceOf(record, bridges),
       bridgeDevices: (device) => bridgeDevicesOf(records.get(record.id) ?? record, bridges, device),

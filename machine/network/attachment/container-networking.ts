@@ -38,8 +38,9 @@ export interface ContainerNetworking {
   readonly isInternal: boolean;
   /** Whether it is on the node's network `bridge`, whose containers reach each other by address. */
   readonly isBridged?: boolean;
-  /** DNS servers of a standalone container. Those of a task are in its spec. */
+  /** DNS servers and search domains of a standalone container. Those of a task are in its spec. */
   readonly nameservers?: readonly string[];
+  readonly search?: readonly string[];
   /**
    * The names that a standalone container knows at the moment, besides those of the swarm.
    * `addressOf` gives a container's address on the gateway network.

@@ -14,6 +14,7 @@ import { addressOfReverseName } from './reverse-name.ts';
 import type { DnsClient, DnsQuestion, Resolution, ResolvedRecord, TablesView } from './types.ts';
 
 const forward: Resolution = { kind: 'forward' };
+const vacant: Resolution = { kind: 'answer', records: [], isVacant: true };
 const noSuchName: Resolution = { kind: 'no such name' };
 /** Let the client ask again: names of services have no dots, so other servers lack them. */
 const notKnownYet: Resolution = { kind: 'not known yet' };
@@ -43,7 +44,7 @@ export function resolve(
   if (service !== null)
     return answer(isType(question, 'SRV') ? portRecords(service[1] ?? '', found, random) : []);
   const entry = selfInPlaceOf(found, name, client) ?? found.entry;
-  return answer(addressRecords(question, entry, random));
+  return entry.addresses.length === 0 ? vacant : answer(addressRecords(question, entry, random));
 }
 
 /**

@@ -55,15 +55,28 @@ function findUnlinked(
   const anywhere = (): Found | undefined =>
     first(plainAmong(undefined)) ?? first((names, plain) => names.findContainerName(plain));
   const stack = client.service?.stack ?? '';
-  if (stack === '') return anywhere();
+  if (stack === '') return anywhere() ?? first(findVacant);
   const isOwn: Among = ({ compose }) => compose?.stack === stack;
   const own =
     first((names, plain) => names.findContainerName(plain, isOwn)) ?? first(plainAmong(isOwn));
   if (own !== undefined) return own;
   const foreign = anywhere();
-  if (foreign === undefined) return undefined;
+  if (foreign === undefined) return first(findVacant);
   const vacant = first((names, plain) => (names.isTaskName(plain, isOwn) ? noAddress : undefined));
   return vacant ?? { ...foreign, isForeign: true };
+}
+
+/**
+ * Finds the name of a task that does not exist now. A hostname with dots is left to other servers,
+ * because it is often the public name of the same service.
+ */
+function findVacant(names: NetworkNames, name: string): NameEntry | undefined {
+  const service = /^(.+)\.\d+(?:\.[a-z0-9]{25})?$/.exec(name)?.[1];
+  const isOurs =
+    service === undefined
+      ? !name.includes('.') && names.isTaskName(name, () => true)
+      : Boolean(names.find(service)?.services?.length);
+  return isOurs ? noAddress : undefined;
 }
 
 /** The first network that has an address for the name, else the first that knows it. */

@@ -58,3 +58,9 @@ export const receiveBufferBytes = 1_048_576;
 /** Remembered answers of the whole node. The cache is cleared when it is full, at 2 MiB. */
 export const cachedAnswersMax = 4_096;
 export const cachedMessageBytesMax = 256;
+
+/** How long a client may take to try its search domains. It repeats a lost query after 5 s. */
+export const searchMs = 10_000;
+
+/** Names without an address that the node's containers have just asked for. */
+export const vacantNamesMax = 4_096;

@@ -119,7 +119,7 @@ export class NodeResolver {
     const isKnown = this.#clients?.clients.size === this.#clients?.addresses.length;
     const known = isKnown ? this.#clients : undefined;
     const clients =
-      known ?? clientsOf(networks.attachments(), tasks(), containerIdOf, defaults?.dns.nameservers);
+      known ?? clientsOf(networks.attachments(), tasks(), containerIdOf, defaults?.dns);
     this.#clients = clients;
     const hasContainers = clients.addresses.length > 0;
     return this.#placement.sync(hasContainers, (updates) => updates.next(clients, tables));

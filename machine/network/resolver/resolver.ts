@@ -15,6 +15,7 @@ import { makeExchange } from './exchange.ts';
 import { Forwarder } from './forwarder.ts';
 import { idleConnectionMs, receiveBufferBytes } from './limits.ts';
 import { type Query, readQuery, renderAnswer, responseCodes, type Transport } from './packet.ts';
+import { SearchGuard } from './search-guard.ts';
 import type { ResolverSockets } from './sockets/open.ts';
 import { TcpListener } from './tcp-listener.ts';
 import { type DnsClient, newCounters, type ResolverCounters, type TablesView } from './types.ts';
@@ -30,6 +31,8 @@ export interface ResolverDeps {
   readonly tables: TablesView;
   /** The servers for clients that name none. The node asks them, so they may be on its loopback. */
   readonly nodeServers?: () => readonly string[];
+  /** The search domains of clients that name none. */
+  readonly nodeSearch?: () => readonly string[];
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
@@ -48,6 +51,7 @@ export class Resolver {
   readonly #deps: ResolverDeps;
   readonly #forwarder: Forwarder;
   readonly #cache: AnswerCache;
+  readonly #searches: SearchGuard;
   readonly #counters = newCounters();
   readonly #stopping = new AbortController();
   #udp: Socket | undefined;
@@ -61,6 +65,7 @@ export class Resolver {
     setMaxListeners(0, this.#stopping.signal);
     this.#deps = deps;
     this.#cache = new AnswerCache(deps.tables);
+    this.#searches = new SearchGuard(deps.clock);
     const exchange = makeExchange(deps.clock);
     this.#forwarder = new Forwarder(options.upstreamPort ?? dnsPort, { ...deps, exchange });
   }
@@ -80,7 +85,7 @@ export class Resolver {
   /** Answers on a server that listens already. */
   serveTcp(tcp: Server): void {
     const respond = (message: Buffer, from: string): Promise<Buffer | undefined> =>
-      this.#respond(message, this.#deps.lookupContainer(from), 'tcp');
+      this.#respond(message, from, 'tcp');
     this.#tcp = new TcpListener(tcp, respond, this.#deps);
   }
 
@@ -138,7 +143,7 @@ export class Resolver {
       socket.send(known, remote.port, remote.address);
       return;
     }
-    const answering = this.#respond(message, client, 'udp').then(async (answer) => {
+    const answering = this.#respond(message, remote.address, 'udp').then(async (answer) => {
       const { address, port } = remote;
       if (answer !== undefined && this.#passOn !== undefined) {
         await this.#passOn({ base64: answer.toString('base64'), address, port });
@@ -155,11 +160,8 @@ export class Resolver {
   }
 
   /** Resolves to the answer; undefined for no answer. Never rejects. */
-  async #respond(
-    message: Buffer,
-    client: DnsClient | undefined,
-    transport: Transport,
-  ): Promise<Buffer | undefined> {
+  async #respond(message: Buffer, from: string, transport: Transport): Promise<Buffer | undefined> {
+    const client = this.#deps.lookupContainer(from);
     if (client === undefined) {
       this.#counters.strangers++;
       return undefined;
@@ -171,7 +173,7 @@ export class Resolver {
       return undefined;
     }
     try {
-      return await this.#answer(incoming.query, client, transport);
+      return await this.#answer(incoming.query, from, client, transport);
     } catch (error) {
       if (!this.#stopping.signal.aborted) this.#failed(error);
       return undefined;
@@ -180,6 +182,7 @@ export class Resolver {
 
   async #answer(
     query: Query,
+    from: string,
     client: DnsClient,
     transport: Transport,
   ): Promise<Buffer | undefined> {
@@ -188,10 +191,11 @@ export class Resolver {
     switch (resolution.kind) {
       case 'answer': {
         this.#counters.answered++;
-        const { records } = resolution;
+        const { records, isVacant } = resolution;
         const answer = renderAnswer(query, responseCodes.success, records);
+        if (isVacant) this.#searches.noteVacant(from, query.question.name);
         // Several records must come in a new order each time.
-        if (transport === 'udp' && records.length <= 1)
+        else if (transport === 'udp' && records.length <= 1)
           this.#cache.add(client, query.bytes, answer);
         return answer;
       }
@@ -201,6 +205,11 @@ export class Resolver {
       case 'not known yet':
         return renderAnswer(query, responseCodes.serverFailure);
       case 'forward': {
+        const domains = client.search ?? this.#deps.nodeSearch?.() ?? [];
+        if (this.#searches.isSearch(from, query.question.name, domains)) {
+          this.#counters.answered++;
+          return renderAnswer(query, responseCodes.noSuchName);
+        }
         const { signal } = this.#stopping;
         const { taskId, upstreams: own } = client;
         const upstreams = own.length > 0 ? own : (this.#deps.nodeServers?.() ?? []);

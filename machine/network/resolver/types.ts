@@ -10,6 +10,8 @@ export interface DnsClient {
   readonly aliases: readonly string[];
   /** Addresses of the servers for all other names, in order. Empty for those of the node. */
   readonly upstreams: readonly string[];
+  /** Its search domains. Absent for those of the node. */
+  readonly search?: readonly string[];
   /** Only for standalone containers. */
   readonly links?: readonly NameLink[];
   /** Only for tasks. */
@@ -63,7 +65,12 @@ export interface DnsQuestion {
 
 export type Resolution =
   /** The name is known. Without records, it has none of the requested type. */
-  | { readonly kind: 'answer'; readonly records: readonly ResolvedRecord[] }
+  | {
+      readonly kind: 'answer';
+      readonly records: readonly ResolvedRecord[];
+      /** It has no address of either family now. */
+      readonly isVacant?: true;
+    }
   /** The name could only be ours, and does not exist. */
   | { readonly kind: 'no such name' }
   /** The name may be ours: the table of a network has not arrived yet. */

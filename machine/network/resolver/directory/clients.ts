@@ -8,6 +8,7 @@ import type { NetworkTable } from '#proto/gen/shoal';
 import type { Task } from '#proto/gen/swarm';
 import type { ContainerNetworking } from '../../attachment/container-networking.ts';
 import { shortId } from '../../names.ts';
+import type { ContainerDns } from '../resolv-conf.ts';
 import type { DnsClient } from '../types.ts';
 import { checkedNamesOf } from './checked-names.ts';
 
@@ -18,7 +19,7 @@ export interface ClientAttachment {
   readonly address: { readonly v4: string };
   /** For a standalone container, whose `taskId` is empty: its DNS servers and local names. */
   readonly networking?:
-    | Pick<ContainerNetworking, 'taskId' | 'nameservers' | 'localNames'>
+    | Pick<ContainerNetworking, 'taskId' | 'nameservers' | 'search' | 'localNames'>
     | undefined;
 }
 
@@ -31,14 +32,14 @@ export interface NodeClients {
   readonly localTables: ReadonlyMap<string, NetworkTable>;
 }
 
-const noServers: readonly string[] = [];
+const noDefaults: ContainerDns = { nameservers: [], search: [], options: [] };
 
-/** `nameservers` are the upstreams of containers that name none. */
+/** `defaults` apply to containers that name no servers, or no search domains. */
 export function clientsOf(
   attachments: readonly ClientAttachment[],
   tasks: readonly Task[],
   containerIdOf: (taskId: string) => string,
-  nameservers: readonly string[] = noServers,
+  defaults: ContainerDns = noDefaults,
 ): NodeClients {
   const byContainer = new Map(tasks.map((task) => [shortId(containerIdOf(task.id)), task]));
   const addresses = new Map(
@@ -53,7 +54,7 @@ export function clientsOf(
     const own: DnsClient =
       task === undefined
         ? { taskId: '', networkIds: [], aliases: [], upstreams: networking?.nameservers ?? [] }
-        : knownClientOf(task, nameservers);
+        : knownClientOf(task, defaults);
     const local = networking?.localNames?.((id) => addresses.get(shortId(id)));
     for (const table of local?.tables ?? []) localTables.set(table.networkId, table);
     if (task !== undefined && local === undefined && !connected.has(shortId(containerId))) {
@@ -65,11 +66,12 @@ export function clientsOf(
       ...(connected.get(shortId(containerId)) ?? []),
       ...(local?.tables.map(({ networkId }) => networkId) ?? []),
     ];
-    const upstreams = own.upstreams.length > 0 ? own.upstreams : nameservers;
+    const upstreams = own.upstreams.length > 0 ? own.upstreams : defaults.nameservers;
     clients.set(address.v4, {
       ...own,
       networkIds,
       upstreams,
+      ...(task === undefined && searchOf(networking?.search, defaults)),
       ...(local && { links: local.links }),
     });
   }
@@ -77,16 +79,13 @@ export function clientsOf(
 }
 
 /** A task keeps its client, so that the start of another container compares nothing of it. */
-const known = new WeakMap<
-  Task,
-  { readonly nameservers: readonly string[]; readonly client: DnsClient }
->();
+const known = new WeakMap<Task, { readonly defaults: ContainerDns; readonly client: DnsClient }>();
 
-function knownClientOf(task: Task, nameservers: readonly string[]): DnsClient {
+function knownClientOf(task: Task, defaults: ContainerDns): DnsClient {
   const earlier = known.get(task);
-  if (earlier?.nameservers === nameservers) return earlier.client;
-  const client = clientOfTask(task, nameservers);
-  known.set(task, { nameservers, client });
+  if (earlier?.defaults === defaults) return earlier.client;
+  const client = clientOfTask(task, defaults);
+  known.set(task, { defaults, client });
   return client;
 }
 
@@ -94,7 +93,7 @@ function knownClientOf(task: Task, nameservers: readonly string[]): DnsClient {
  * The task as a client of the resolver. Its networks are in the order of the spec, without the
  * gateway network and the node's predefined networks, which have no names.
  */
-function clientOfTask(task: Task, nameservers: readonly string[]): DnsClient {
+function clientOfTask(task: Task, defaults: ContainerDns): DnsClient {
   const container = task.spec?.container;
   const hostname = container?.hostname ?? '';
   const own = container?.dnsConfig?.nameservers ?? [];
@@ -107,7 +106,8 @@ function clientOfTask(task: Task, nameservers: readonly string[]): DnsClient {
     ),
     // Hostnames with placeholders are in the network tables, expanded.
     aliases: hostname === '' || hostname.includes('{{') ? [] : [hostname],
-    upstreams: own.length > 0 ? own : nameservers,
+    upstreams: own.length > 0 ? own : defaults.nameservers,
+    ...searchOf(container?.dnsConfig?.search, defaults),
     service: {
       id: sourceServiceId(task),
       stack: stackOf(task.serviceAnnotations) || (container?.labels[stackLabel] ?? ''),
@@ -115,6 +115,14 @@ function clientOfTask(task: Task, nameservers: readonly string[]): DnsClient {
     },
     ...(task.isIsolated && { isIsolated: true }),
   };
+}
+
+function searchOf(
+  own: readonly string[] | undefined,
+  defaults: ContainerDns,
+): Pick<DnsClient, 'search'> {
+  const search = own?.length ? own : defaults.search;
+  return search.length > 0 ? { search } : {};
 }
 
 /** By short container id: the networks that it was connected to beside those of its own task. */

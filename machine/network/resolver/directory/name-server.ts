@@ -3,7 +3,7 @@ import type { Clock } from '#lib/clock';
 import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
-import { parseResolvConf } from '../resolv-conf.ts';
+import { parseResolvConf, type ResolvConf } from '../resolv-conf.ts';
 import { Resolver } from '../resolver.ts';
 import { Directory } from './directory.ts';
 
@@ -22,7 +22,7 @@ export class NameServer {
   readonly directory = new Directory();
   readonly resolver: Resolver;
   readonly #deps: NameServerDeps;
-  #nodeServers: readonly string[] = [];
+  #resolvConf = parseResolvConf('');
   #readAtMs = Number.NEGATIVE_INFINITY;
   #isResolvConfMissing = false;
 
@@ -35,17 +35,22 @@ export class NameServer {
         tables: this.directory,
         lookupContainer: (address) => this.directory.client(address),
         nodeServers: () => this.nodeServers(),
+        nodeSearch: () => this.#currentResolvConf().search,
       },
     );
   }
 
-  /** The node's DNS servers. While its resolv.conf is missing, these are the last known ones. */
   nodeServers(): readonly string[] {
+    return this.#currentResolvConf().nameservers;
+  }
+
+  /** While the node's file is missing, this is the last known one. */
+  #currentResolvConf(): ResolvConf {
     const { clock, log, readResolvConf } = this.#deps;
-    if (clock.monotonic() - this.#readAtMs <= resolvConfAgeMaxMs) return this.#nodeServers;
+    if (clock.monotonic() - this.#readAtMs <= resolvConfAgeMaxMs) return this.#resolvConf;
     this.#readAtMs = clock.monotonic();
     try {
-      this.#nodeServers = parseResolvConf(readResolvConf()).nameservers;
+      this.#resolvConf = parseResolvConf(readResolvConf());
       this.#isResolvConfMissing = false;
     } catch (error) {
       if (!this.#isResolvConfMissing) {
@@ -53,6 +58,6 @@ export class NameServer {
       }
       this.#isResolvConfMissing = true;
     }
-    return this.#nodeServers;
+    return this.#resolvConf;
   }
 }
