@@ -3,6 +3,7 @@
  * The entry point of the command line `shoal`. A failure prints one line to standard error and
  * exits with code 1.
  */
+import { allowSlowAddresses } from '#lib/ip/address-attempts';
 import { readVersion } from '#lib/version';
 import { makeProgram } from './program.ts';
 import { run } from './run.ts';
@@ -16,6 +17,7 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 async function main(): Promise<void> {
   // This code stays if the process runs out of work before the command has ended.
   process.exitCode = 1;
+  allowSlowAddresses();
   const args = process.argv.slice(2);
   const { command, context } = await makeProgram({
     version: readVersion(),

@@ -8,6 +8,7 @@ import { systemDisks } from '#lib/disk/space';
  */
 import { systemDisk } from '#lib/disk/system-disk';
 import { explain, isShoalError } from '#lib/errors';
+import { allowSlowAddresses } from '#lib/ip/address-attempts';
 import { Limiter } from '#lib/limiter';
 import { stderrLogger } from '#lib/log';
 import { useSmallPools } from '#lib/memory/collector';
@@ -117,6 +118,7 @@ async function main(): Promise<void> {
   // This code stays if the process runs out of work before the daemon is up.
   process.exitCode = exitFailed;
   useSmallPools();
+  allowSlowAddresses();
   const given = parseCommandLine(process.argv.slice(2));
   if (given.help) process.stdout.write(usage);
   else if (given.version) process.stdout.write(`shoald version ${readVersion()}\n`);
