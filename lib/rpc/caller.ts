@@ -3,6 +3,7 @@
  * from the content of a request.
  */
 import type { DetailedPeerCertificate, PeerCertificate, TLSSocket } from 'node:tls';
+import { withoutIpv4Mapping } from '#lib/ip/ip-address';
 import type { Role } from './service.ts';
 import type { Peer } from './types.ts';
 
@@ -46,7 +47,7 @@ export function anonymousPeer(address: string): Peer {
 }
 
 export function callerOf(socket: TLSSocket): Caller {
-  const address = socket.remoteAddress ?? '';
+  const address = withoutIpv4Mapping(socket.remoteAddress ?? '');
   const certificate = socket.getPeerCertificate();
   if (!hasSubject(certificate)) return { kind: 'anonymous', peer: anonymousPeer(address) };
   const nodeId = single(certificate.subject.CN);

@@ -28,11 +28,13 @@ export interface ServerTls {
 }
 
 export interface TlsListenerOptions {
+  /** As in Go, both `0.0.0.0` and `::` stand for all addresses of both families. */
   readonly host: string;
   /** 0 picks a free port. */
   readonly port: number;
 }
 
+const everyAddress = ['0.0.0.0', '::'];
 /** Closes connections of clients that do not complete the handshake. */
 const handshakeTimeoutMs = 10_000;
 /** One manager may hold the sessions of all agents. More connections are an attack or a mistake. */
@@ -95,7 +97,9 @@ export class TlsListener {
 
   /** Resolves with the port. Rejects with `unavailable` if the address cannot be bound. */
   async listen({ host, port }: TlsListenerOptions): Promise<number> {
-    await once(this.#tcp.listen({ host, port, backlog }), 'listening').catch((cause: Error) => {
+    // Without a host, Node.js listens on both families, or on IPv4 if the kernel has no IPv6.
+    const options = { port, backlog, ...(!everyAddress.includes(host) && { host }) };
+    await once(this.#tcp.listen(options), 'listening').catch((cause: Error) => {
       const message = `cannot listen on ${host}:${port}: ${cause.message}`;
       throw new ShoalError('unavailable', message, { cause });
     });

@@ -165,7 +165,7 @@ export function dataPathAddress(named: string, advertised: string, interfaces: I
   return wanted;
 }
 
-/** The address of the manager port: `0.0.0.0:2377` by default. */
+/** The address of the manager port. The default, `0.0.0.0:2377`, includes IPv6. */
 export function listenAddress(wanted: string, interfaces: Interfaces): HostPort {
   if (wanted === '') return { host: '0.0.0.0', port: defaultManagerPort };
   const { host, port } = parseHostPort(wanted);

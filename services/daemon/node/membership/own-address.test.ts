@@ -190,6 +190,15 @@ describe('behind NAT', () => {
     assert.equal(summary(state), `${seen}:2377 ${seen} automatic`);
   });
 
+  test('join: seen by IPv6 → that address, unless it may be temporary', () => {
+    const lasting = machine(own, 'fd00::5', '2001:db8::5');
+    const state = newNodeState(noFlags, '', lasting, '2001:db8::5');
+    assert.equal(summary(state), '[2001:db8::5]:2377 2001:db8::5 automatic');
+    const temporary = machine(own, '2001:db8::5', '2001:db8::7a31:5');
+    const other = newNodeState(noFlags, '', temporary, '2001:db8::7a31:5');
+    assert.equal(summary(other), `${own}:2377 ${own} automatic`);
+  });
+
   test('join: a named address → stays, with advice; a named data path → stays', () => {
     const named = newNodeState({ ...noFlags, advertiseAddr: 'eth0' }, '', here, seen);
     assert.equal(summary(named), `${own}:2377 ${own} local`);

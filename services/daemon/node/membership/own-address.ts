@@ -3,9 +3,9 @@
  * The node keeps its id and certificate, so the other nodes accept the new address without
  * configuration. Pure.
  */
-import { isIP, isIPv4 } from 'node:net';
+import { isIP, isIPv4, isIPv6 } from 'node:net';
 import { unlessInvalid } from '#lib/errors';
-import { withoutIpv4Mapping } from '#lib/ip/ip-address';
+import { parseSubnet, withoutIpv4Mapping } from '#lib/ip/ip-address';
 import {
   advertiseAddress,
   formatHostPort,
@@ -26,17 +26,26 @@ export function originOf(wanted: string, advertiseAddr: string, interfaces: Inte
 
 /**
  * What a node advertises if the operator has named no address, and the leader sees it at
- * `seenAddress`. Undefined for IPv6, whose source addresses are often temporary, and for a private
- * address of another machine, which may be a proxy or a router that many share.
+ * `seenAddress`. Undefined for an IPv6 address that may be temporary, and for a private address of
+ * another machine, which may be a proxy or a router that many share.
  */
 export function seenChoice(
   seenAddress: string,
   interfaces: Interfaces,
 ): { readonly host: string; readonly origin: AdvertiseOrigin } | undefined {
   const host = withoutIpv4Mapping(seenAddress);
+  if (isLastingIpv6(host, interfaces)) return { host, origin: 'automatic' };
   if (!isIPv4(host) || host.startsWith('127.')) return undefined;
   if (isTranslated(host, interfaces)) return { host, origin: 'observed' };
   return isLocal(host, interfaces) ? { host, origin: 'automatic' } : undefined;
+}
+
+/** A temporary address always has a lasting one beside it, with the same first 64 bits. */
+function isLastingIpv6(host: string, interfaces: Interfaces): boolean {
+  if (!isIPv6(host) || host === '::1' || !isLocal(host, interfaces)) return false;
+  const subnet = parseSubnet(`${host}/64`);
+  const all = Object.values(interfaces).flatMap((infos) => infos ?? []);
+  return all.filter(({ address }) => subnet?.contains(address)).length === 1;
 }
 
 /**
