@@ -97,6 +97,7 @@ export function tunnelSenders(
 /** The part of the mesh that does not depend on services and endpoints. */
 interface Peering extends DesiredSandbox {
   readonly nodeId: string;
+  readonly number: number;
   /** The node's own address, from which it sends its probes to other nodes. */
   readonly probed: string | undefined;
   /** By the hardware address of a peer's tunnel. */
@@ -186,6 +187,7 @@ function peeringOf(
     state: indexEntries(entries),
     tables: hasEgressHook ? [returnTableOf(peers, device)] : [],
     nodeId: own.nodeId,
+    number: own.number,
     probed,
     marks: new Map(peers.map(({ number }) => [tunnelHardware(number), nodeMark(number)])),
   };
@@ -197,7 +199,7 @@ function withIpv6Subnet(subnet: string): string[] {
 
 function addressTable(
   table: NetworkTable,
-  { nodeId, probed, marks }: Peering,
+  { nodeId, number, probed, marks }: Peering,
   ready: Ready,
   family: 'ip' | 'ip6',
 ): NftTable {
@@ -225,6 +227,7 @@ function addressTable(
       'iifname "vx*" meta l4proto udp ct direction original ct mark set ether saddr map @marks',
       'iifname "v-*" ct direction reply ct mark != 0x00000000 meta mark set ct mark',
     ],
+    errors: errorRules(number, family),
   };
   if (family === 'ip' && probed !== undefined) {
     hooks.postrouting = [
@@ -238,6 +241,20 @@ function addressTable(
     marks: { kind: 'map', type: 'ether_addr : mark', elements: marks },
   };
   return { ...nftTable(family, meshTable, hooks, maps), targets };
+}
+
+/**
+ * Returns the sandbox's own ICMP errors, such as "packet too big", to the node at which the connection
+ * came in. Only that node can translate them for the client. It would drop an IPv4 packet from the
+ * sandbox's usual address, which it has itself.
+ */
+function errorRules(ownNumber: number, family: 'ip' | 'ip6'): string[] {
+  const source = family === 'ip' ? ` ip saddr set ${tunnelAddress(ownNumber)}` : '';
+  return [
+    'type route hook output priority mangle; policy accept;',
+    `oifname "${uplink}" meta l4proto != tcp ct direction reply ct mark != 0x00000000 ` +
+      `meta mark set ct mark${source}`,
+  ];
 }
 
 function publishedPorts(table: NetworkTable, nodeId: string, ready: Ready, family: 'ip' | 'ip6') {

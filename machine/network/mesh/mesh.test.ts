@@ -123,6 +123,10 @@ table ip mesh {
     iifname "vx*" meta l4proto udp ct direction original ct mark set ether saddr map @marks
     iifname "v-*" ct direction reply ct mark != 0x00000000 meta mark set ct mark
   }
+  chain errors {
+    type route hook output priority mangle; policy accept;
+    oifname "upl" meta l4proto != tcp ct direction reply ct mark != 0x00000000 meta mark set ct mark ip saddr set 169.254.2.1
+  }
   chain postrouting {
     type nat hook postrouting priority srcnat; policy accept;
     oifname "vx*" ip saddr 169.254.200.1 snat to 10.255.1.1
@@ -189,6 +193,10 @@ test('mesh plan: node with IPv6 → the same routes and ports for IPv6', () => {
     iifname "vx*" ct direction original ct state new ct mark set ether saddr map @marks
     iifname "vx*" meta l4proto udp ct direction original ct mark set ether saddr map @marks
     iifname "v-*" ct direction reply ct mark != 0x00000000 meta mark set ct mark
+  }
+  chain errors {
+    type route hook output priority mangle; policy accept;
+    oifname "upl" meta l4proto != tcp ct direction reply ct mark != 0x00000000 meta mark set ct mark
   }
 }
 add element ip6 mesh published { tcp . 8080 : goto svc_tcp_8080 }`,

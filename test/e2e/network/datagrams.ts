@@ -1,4 +1,5 @@
 /** Sends UDP datagrams between containers and hosts, from the container's namespace. */
+import assert from 'node:assert/strict';
 import type { Lab } from '../support/lab.ts';
 import { waitFor } from '../support/wait.ts';
 import type { Container } from './support.ts';
@@ -32,6 +33,7 @@ export async function askDatagrams(
   address: string,
   port: number,
   count: number,
+  bytes = 1,
 ): Promise<string[]> {
   // Tests call this often, and Perl starts much faster than Node.js.
   const program = `
@@ -40,11 +42,23 @@ export async function askDatagrams(
     for (1 .. ${count}) {
       socket(my $socket, $peer->{family}, SOCK_DGRAM, 0) or die $!;
       setsockopt($socket, SOL_SOCKET, SO_RCVTIMEO, pack('l!l!', 3, 0)) or die $!;
-      send($socket, 'x', 0, $peer->{addr});
+      send($socket, 'x' x ${bytes}, 0, $peer->{addr});
       my $answer;
       print defined recv($socket, $answer, 1500, 0) ? $answer : 'timeout', chr 10;
     }`;
   const [host, prefix] = typeof from === 'string' ? [from, []] : [from.host, enter(from)];
   const { stdout } = await lab.exec(host, ...prefix, 'perl', '-e', program);
   return stdout.trim().split('\n');
+}
+
+/** Sends three large datagrams from a host. Only the first may be lost, to tell it the path's MTU. */
+export async function assertLaterOnesArrive(
+  lab: Lab,
+  host: string,
+  address: string,
+  port: number,
+  bytes: number,
+): Promise<void> {
+  const [, ...later] = await askDatagrams(lab, host, address, port, 3, bytes);
+  assert.equal(later.filter((answer) => answer !== 'timeout').length, 2, `through ${address}`);
 }
