@@ -107,6 +107,16 @@ test('wireguard: node claims a peer’s key → the peer stays, also after a res
   assert.equal(restarted.node.device?.peers.get(keys.c.publicKey)?.allowed, '169.254.2.3/32');
 });
 
+test('wireguard: another program has its port → an error that names it, until it is free', async () => {
+  const { node, state, wireguard } = bench();
+  state.connections = 'header\n 1: 00000000:CA6D 00000000:0000 07 0:0 0:0 0 0 0 0';
+  await assert.rejects(wireguard.change(), /port 51821\/udp is taken by/);
+  assert.equal(node.own.state.links.has(link), false);
+  state.connections = '';
+  await wireguard.change();
+  assert.equal(node.device?.port, '51821');
+});
+
 test('wireguard: encrypted network → rules, then interface, configuration and routes', async () => {
   const { node, state, wireguard } = bench();
   await wireguard.change();

@@ -34,6 +34,7 @@ import type { WireguardMode } from './probe.ts';
 import { WireguardProgram, type WireguardProgramDeps } from './program.ts';
 import { type ProviderAddressesDeps, requireUnusedAddresses } from './provider-addresses.ts';
 import { describeDevice, meshAddressIn, newPeers, observeDevice } from './state.ts';
+import { describeTakenPort } from './taken-port.ts';
 import { asEncrypted, silentAmong } from './trial.ts';
 
 /** How often to check `wireguard-go`: without it, all encrypted networks of the node are down. */
@@ -349,6 +350,8 @@ export class NodeWireguard {
     const { link, mode } = this.#options;
     await this.#program.stop();
     await this.#submit({ kind: 'delete-link', name: link });
+    const taken = await describeTakenPort(this.#deps);
+    if (taken !== undefined) throw new ShoalError('failed_precondition', taken);
     if (mode.kind === 'program') await this.#program.start();
     else await this.#submit({ kind: 'add-link', name: link, type: { kind: 'wireguard' } });
   }

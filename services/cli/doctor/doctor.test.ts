@@ -57,6 +57,13 @@ const faults: readonly (readonly [fault: Partial<Machine>, finding: string])[] =
     { listeners: [{ protocol: 'tcp', port: 2377, isOnAllAddresses: true }] },
     'problem port 2377/tcp is in use',
   ],
+  [
+    {
+      listeners: [{ protocol: 'udp', port: 51821, isOnAllAddresses: true }],
+      takenWireguardPort: 'port 51821/udp is taken by netclient (process 7)',
+    },
+    'problem port 51821/udp is taken by netclient (process 7)',
+  ],
 ];
 
 test('doctor: a healthy machine → no finding; with one fault → one finding', () => {

@@ -1,7 +1,7 @@
 /** Runs the checks and renders their findings, grouped by topic. Pure. */
 
 import { checkAddresses, checkBridgeSubnets, checkMeshAddresses } from './checks/addresses.ts';
-import { checkDocker, checkNames, checkPeers } from './checks/connections.ts';
+import { checkDocker, checkNames, checkPeers, checkWireguardPort } from './checks/connections.ts';
 import { checkFirewall, checkRouting } from './checks/firewall.ts';
 import { checkGit } from './checks/git.ts';
 import {
@@ -33,6 +33,7 @@ const checks = [
   checkRouting,
   checkLinks,
   checkPeers,
+  checkWireguardPort,
   checkDocker,
   checkDisk,
   checkTime,
@@ -64,7 +65,9 @@ export function findingsAtEntrance(facts: EntranceFacts): readonly Finding[] {
   return [
     // The daemon has probed the kernel when it started.
     ...warningsOf(facts.info).map((each) => describeLack(each, facts.machine.packageManager)),
-    ...[checkFirewall, checkPeers, checkDocker].flatMap((check) => check(facts)),
+    ...[checkFirewall, checkPeers, checkWireguardPort, checkDocker].flatMap((check) =>
+      check(facts),
+    ),
   ];
 }
 

@@ -81,6 +81,8 @@ export interface Entrance {
   readonly firewallProblems: readonly string[];
   readonly links: readonly Link[];
   readonly listeners: readonly Listener[];
+  /** Says what has the port of Shoal's WireGuard, if that is something else. */
+  readonly takenWireguardPort?: string | undefined;
   /** Empty if it is not known. */
   readonly packageManager: string;
   readonly isDockerRunning: boolean;

@@ -16,11 +16,13 @@ import {
   publicAddress,
 } from '../support/providers.ts';
 import { waitFor } from '../support/wait.ts';
+import { assertLaterOnesArrive, serveDatagrams } from './datagrams.ts';
 import { awaitVerified, containersOf, inNetworkOf, mustInside } from './support.ts';
 
 const hosts = ['m1', 'w1', 'w2'] as const;
 const deadlineMs = 60_000;
 const wireguardPort = '51821/udp';
+const cli = `${import.meta.dirname}/../../../dist/services/cli/main.js`;
 
 async function join(host: string, role: string, ...flags: readonly string[]) {
   const token = (await lab.mustShoal('m1', `swarm join-token -q ${role}`)).trim();
@@ -104,6 +106,21 @@ function firstTries(): void {
     await lab.mustExec('w1', 'sh', '-c', 'umount "$(command -v wg)"');
   });
 
+  test("another program has WireGuard's port → the join and doctor name it", async () => {
+    const hold = 'IO::Socket::INET->new(Proto => "udp", LocalPort => 51821) // die';
+    const perl = ['perl', '-MIO::Socket::INET', '-e', `my $socket = ${hold}; sleep`];
+    const pid = await lab.spawn('w1', 'holder', ...perl);
+    await waitFor('the port is taken', deadlineMs, async () =>
+      (await lab.mustExec('w1', 'ss', '-Huln')).includes(':51821'),
+    );
+    const named = RegExp(`port ${wireguardPort} is taken by perl \\(process ${pid}\\)`);
+    await assertRefused('w1', 'worker', named);
+    const { stdout } = await lab.exec('w1', 'node', cli, 'doctor');
+    await lab.mustExec('w1', 'kill', pid);
+    assert.match(stdout, named);
+    assert.doesNotMatch(stdout, /docker swarm leave/);
+  });
+
   test("only another worker's port is closed → joined, with a warning that names it", async () => {
     await lab.lab('close-port', 'w2', wireguardPort);
     const token = (await lab.mustShoal('m1', 'swarm join-token -q manager')).trim();
@@ -135,9 +152,25 @@ function runningSwarm(): void {
     const create = 'service create --no-resolve-image --update-monitor 0s --stop-grace-period 0s';
     const all = `${create} --name all --mode global --network plain --network secret`;
     await lab.mustShoal('m1', all, ...largePageServer);
-    const one = `${create} --name one --constraint node.hostname==w1 --publish 8080:80`;
+    const one = `${create} --name one --constraint node.hostname==w1 --publish 8080:80 --publish 5140:5140/udp`;
     await lab.mustShoal('m1', one, ...largePageServer);
     await assertLargePagesCross();
+  });
+
+  test("datagrams too large for the task's link → the dialled node says so, and later ones arrive", async () => {
+    const [server] = await containersOf(lab, 'one', '');
+    await serveDatagrams(lab, server ?? assert.fail(), 5140);
+    const wire = await lab.capture(async () => {
+      for (const address of ['m1', 'w2'].map(publicAddress)) {
+        // The tunnel takes 1,400 bytes, and the container 1,320. Headers add 28.
+        await assertLaterOnesArrive(lab, 'outside', address, 5140, 1_340);
+      }
+    });
+    const file = lab.path('switch', 'errors.pcap');
+    writeFileSync(file, wire);
+    const errors = await mustRun('tcpdump', ['-nr', file, 'icmp']);
+    assert.match(errors, /203\.0\.113\.22 > \S+ ICMP 203\.0\.113\.22 unreachable .*mtu 1320/);
+    assert.doesNotMatch(errors, /169\.254\.|10\.240\./);
   });
 
   test('clear text → the same through plain VXLAN, with the MTU of the route', async () => {

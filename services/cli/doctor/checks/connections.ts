@@ -1,6 +1,6 @@
 /** Checks names, registries, proxies, other nodes and the leftovers of a Docker Engine. Pure. */
 import { adviceOn, problemIn } from '../finding.ts';
-import { neededPorts } from '../ports.ts';
+import { encryptedPort, neededPorts } from '../ports.ts';
 import type { EntranceFacts, Facts, Finding } from '../types.ts';
 
 export function checkNames({ machine, info, registries }: Facts): Finding[] {
@@ -38,6 +38,14 @@ export function checkPeers({ peers, info }: EntranceFacts): Finding[] {
   });
 }
 
+/** A member whose paths are all private needs the port only for encrypted networks. */
+export function checkWireguardPort({ machine, info }: EntranceFacts): Finding[] {
+  const { takenWireguardPort: message, encryptedPeers = [] } = machine;
+  if (message === undefined) return [];
+  const isSpare = (info?.Swarm.NodeID ?? '') !== '' && encryptedPeers.length === 0;
+  return [(isSpare ? adviceOn : problemIn)('Network', message)];
+}
+
 export function checkDocker({ machine, info }: EntranceFacts): Finding[] {
   const topic = 'Docker Engine';
   const isMember = (info?.Swarm.NodeID ?? '') !== '';
@@ -46,6 +54,7 @@ export function checkDocker({ machine, info }: EntranceFacts): Finding[] {
     : neededPorts(info).filter(
         ({ protocol, port, senders }) =>
           senders !== 'wireguard' &&
+          port !== encryptedPort &&
           machine.listeners.some((each) => each.protocol === protocol && each.port === port),
       );
   const findings: Finding[] = taken.map(({ protocol, port }) => {

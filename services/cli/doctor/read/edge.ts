@@ -8,8 +8,9 @@ import { unlessMissing } from '#lib/errors';
 import type { RunCommand } from '#lib/process/command';
 import { Master, masterSocket } from '#machine/edge/master';
 import { Program, programPaths } from '#machine/edge/program';
-import { portOwner, whileAlive } from '#machine/edge/taken-ports';
+import { portOwner } from '#machine/edge/taken-ports';
 import { peersIn } from '#machine/floating/config';
+import { whileAlive } from '#machine/network/port-owners';
 import { edgePorts } from '../ports.ts';
 import type { Edge } from '../types.ts';
 

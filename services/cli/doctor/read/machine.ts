@@ -29,6 +29,7 @@ import { parseResolvConf } from '#machine/network/resolver/resolv-conf';
 import { findWrongSysctls, nodeSysctls } from '#machine/network/sandbox/sysctls';
 import type { IpFamily } from '#machine/network/types';
 import { wireguardLink } from '#machine/network/wireguard/numbers';
+import { describeTakenPort } from '#machine/network/wireguard/taken-port';
 import { messagesOf, probeTimeouts } from '#model/reasons/lacks';
 import { netnsDirectory, takeoverFilePath } from '#services/shared/host/paths';
 import { copyPrograms, type Disk, type Entrance, type Link, type Machine } from '../types.ts';
@@ -108,6 +109,7 @@ export async function readEntrance(run: RunCommand): Promise<Entrance> {
   const [tcp = '', tcp6 = '', udp = '', udp6 = ''] = await Promise.all(
     ['tcp', 'tcp6', 'udp', 'udp6'].map((name) => textOf(`/proc/net/${name}`)),
   );
+  const hasMesh = existsSync(`/sys/class/net/${wireguardLink}`);
   return {
     firewallTables: tables,
     firewallProblems: messagesOf(problems),
@@ -116,6 +118,7 @@ export async function readEntrance(run: RunCommand): Promise<Entrance> {
       ...[tcp, tcp6].flatMap((text) => parseListeners(text, 'tcp')),
       ...[udp, udp6].flatMap((text) => parseListeners(text, 'udp')),
     ],
+    takenWireguardPort: hasMesh ? undefined : await describeTakenPort({ readProcNet, run }),
     packageManager: findPackageManager(),
     isDockerRunning: await isDockerRunning(),
   };
