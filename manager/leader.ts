@@ -203,6 +203,7 @@ export class Leader {
   readonly imageBackups: ImageBackups | undefined;
   readonly imageTags: TagKeeper;
   readonly alerter: Alerter | undefined;
+  readonly problems: ProblemKeeper;
   readonly deploymentLogs: DeploymentLogs | undefined;
   readonly #deps: LeaderDeps;
   readonly #loops: readonly Loop[];
@@ -253,6 +254,12 @@ export class Leader {
     const volumeDeps = volumeDepsOf(as('volumes'), this.backups);
     this.volumeOperations = new VolumeOperations(volumeDeps);
     this.alerter = alerterOf(nodeId, as('alerts'));
+    this.problems = new ProblemKeeper({
+      ...as('problems'),
+      agentOf,
+      edge: this.edge,
+      voters: () => this.#voters(),
+    });
     const own = { protections, fitness, volumeChores: new VolumeChores(volumeDeps) };
     this.#loops = inTheirTime(this.#allLoops(nodeId, agentOf, own), deps.store);
   }
@@ -294,12 +301,7 @@ export class Leader {
       volumeChores,
       drainer: new Drainer(as('drain')),
       copies: new CopyKeeper(as('copies')),
-      problems: new ProblemKeeper({
-        ...as('problems'),
-        agentOf,
-        edge,
-        voters: () => this.#voters(),
-      }),
+      problems: this.problems,
       deploymentLogs: this.deploymentLogs,
       schedules: new JobSchedules(as('cron')),
       autoscaler: new Autoscaler({

@@ -158,6 +158,7 @@ export class Manager {
       agentOf: (nodeId) => this.agentOf(nodeId),
       edge: () => this.#serving?.edge,
       alerter: () => this.#serving?.alerter,
+      nodesAdvice: () => this.#serving?.problems.advice ?? [],
       deploymentLogs: () => this.#serving?.deploymentLogs,
       gitRunner: deps.gitRunner,
       writeProgress: () => this.raft.status(),

@@ -16,6 +16,7 @@ import {
   NodeDescription,
   NodeStatus,
   TaskSpec,
+  TaskState,
 } from '#proto/gen/swarm';
 import { context, createFixture, type Fixture, serviceSpec } from './control/testing/fixture.ts';
 import { allocateNetwork } from './tasks/allocator/network/allocate.ts';
@@ -223,6 +224,9 @@ describe('networks that cannot be created', () => {
           'network with a larger subnet',
       );
       assert.equal(bench.task(ids.at(-1) ?? '').status?.fullNetworkId, 'a');
+      await bench.setState(ids[0] ?? '', TaskState.RUNNING);
+      const [successor = ''] = await bench.addTasks('web');
+      assert.match(bench.task(successor).status?.err ?? '', /\. With --update-order stop-first/);
     } finally {
       await bench.stop();
     }

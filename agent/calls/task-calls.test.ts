@@ -82,3 +82,21 @@ test('ports of a task: it has just started → gets time to listen; later → an
     assert.equal(answer.areAllClosed, areAllClosed);
   }
 });
+
+test('ports of a task: some listen only on IPv4 → named, with what the node has', async () => {
+  const node = new TaskNode(new FakeClock());
+  await node.addTask('t1');
+  const table = (...sockets: string[]): string =>
+    ['head', ...sockets.map((socket) => `0: ${socket} 0:0000 0A 0:0`)].join('\n');
+  const [any6, loopback6] = ['0'.repeat(32), `${'0'.repeat(24)}01000000`];
+  node.files.set(`/proc/${2 ** 22 + 1}/net/tcp`, table('00000000:0019', '00000000:0050'));
+  const sockets6 = [`${loopback6}:0019`, `${any6}:0050`, `${any6}:0051`];
+  node.files.set(`/proc/${2 ** 22 + 1}/net/tcp6`, table(...sockets6));
+  const ask = async (prefix: string) => {
+    node.files.set('/proc/thread-self/net/if_inet6', `${prefix.padEnd(32, '0')} 02 40 00 80 eth0`);
+    const answer = await node.client.checkTaskPorts({ taskId: 't1', ports: [25, 80, 81] });
+    return [answer.ipv4OnlyPorts, answer.hasPublicIpv6];
+  };
+  assert.deepEqual(await ask('20010db8'), [[25], true]);
+  assert.deepEqual(await ask('fd73'), [[25], false]);
+});

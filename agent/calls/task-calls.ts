@@ -26,7 +26,7 @@ import {
   type TaskCommand,
   type TaskUsage,
 } from '#proto/gen/shoal';
-import { findClosedPort, type ListeningDeps } from '../task/executor/listening.ts';
+import { familiesOf, findClosedPort, type ListeningDeps } from '../task/executor/listening.ts';
 import type { OneOffUsers } from '../task/executor/one-off-users.ts';
 
 /** A task without routes runs before it listens. It gets this time from its start to open a port. */
@@ -204,7 +204,7 @@ export function taskCalls(deps: TaskCallsDeps): Calls {
         await sleep(deps.clock, lookAgainMs, signal);
         closed = findClosedPort(container, ports, deps);
       }
-      return createCheckTaskPortsResponse(closed);
+      return createCheckTaskPortsResponse({ ...closed, ...familiesOf(info.pid, ports, deps) });
     },
     async *watchTaskUsage({ taskIds }, { signal }) {
       let watched = taskIds.map((taskId) =>

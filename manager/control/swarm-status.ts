@@ -51,7 +51,10 @@ export function statusHandlers(
       const nodes = view.node.all();
       return {
         problems,
-        advice: adviceOf(view, deps.clock.now(), voters, await forecasts.neededNodeIds()),
+        advice: [
+          ...adviceOf(view, deps.clock.now(), voters, await forecasts.neededNodeIds()),
+          ...(deps.nodesAdvice?.() ?? []),
+        ],
         stacks: await countStacks(view),
         nodes: nodes.length,
         floating: floatingStatusOf(view),

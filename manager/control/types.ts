@@ -24,6 +24,7 @@ import type {
   EncryptionKey,
   JoinTokens,
   Network,
+  Problem,
   RootCA,
   Service,
   TaskMove,
@@ -86,6 +87,8 @@ export interface ControlDeps {
   /** Undefined while this manager does not lead. */
   readonly deploymentLogs?: () => Pick<DeploymentLogs, 'read' | 'append'> | undefined;
   readonly gitRunner?: Pick<GitRunner, 'look'> | undefined;
+  /** The advice that follows from what the leader has asked the nodes. */
+  readonly nodesAdvice?: () => readonly Problem[];
   readonly writeProgress?: () => WriteProgress;
   /** Calls the agent of a node. */
   readonly agentOf?: (

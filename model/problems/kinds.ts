@@ -134,6 +134,9 @@ export const adviceKinds = {
     'a service with a writable volume or directory updates start-first, so two tasks write to ' +
     'it at once',
   'route-bypassed': 'a service publishes the port of a route that has protections',
+  'ipv4-only':
+    'a program listens only on IPv4, so its [published TCP port](networks.md#published-ports) ' +
+    'refuses IPv6 clients. Listed if its node has a public IPv6 address, or the swarm uses IPv6',
   'node-drained': 'a node is drained and up',
   'node-avoided': 'a node has the label `shoal.edge.health=fail`, but is not drained',
   'node-retired': 'a worker is drained and down',

@@ -457,6 +457,10 @@ export interface CheckTaskPortsResponse {
   readonly instead: string;
   /** None of the ports has a listener, except on loopback. */
   readonly areAllClosed: boolean;
+  /** The ports on which the task accepts IPv4 clients, but no IPv6 clients. */
+  readonly ipv4OnlyPorts: readonly number[];
+  /** Whether the task's node has a public IPv6 address. */
+  readonly hasPublicIpv6: boolean;
 }
 export declare const CheckTaskPortsResponse: MessageType<CheckTaskPortsResponse>;
 export declare function createCheckTaskPortsResponse(init?: Partial<CheckTaskPortsResponse>): CheckTaskPortsResponse;

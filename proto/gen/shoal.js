@@ -1288,13 +1288,19 @@ export function readCheckTaskPortsRequest(r, end) {
 export const CheckTaskPortsRequest = /* @__PURE__ */ messageType('shoal.v1.CheckTaskPortsRequest', createCheckTaskPortsRequest, writeCheckTaskPortsRequest, readCheckTaskPortsRequest);
 
 export function createCheckTaskPortsResponse(init) {
-  return { closedPort: 0, advice: '', instead: '', areAllClosed: false, ...init };
+  return { closedPort: 0, advice: '', instead: '', areAllClosed: false, ipv4OnlyPorts: emptyList, hasPublicIpv6: false, ...init };
 }
 export function writeCheckTaskPortsResponse(m, w) {
   if (m.closedPort !== 0) w.uint32(8).uint32(m.closedPort);
   if (m.advice !== '') w.uint32(18).string(m.advice);
   if (m.instead !== '') w.uint32(26).string(m.instead);
   if (m.areAllClosed !== false) w.uint32(32).bool(m.areAllClosed);
+  if (m.ipv4OnlyPorts.length > 0) {
+    w.uint32(42).fork();
+    for (const v of m.ipv4OnlyPorts) w.uint32(v);
+    w.ldelim();
+  }
+  if (m.hasPublicIpv6 !== false) w.uint32(48).bool(m.hasPublicIpv6);
   return w;
 }
 export function readCheckTaskPortsResponse(r, end) {
@@ -1316,6 +1322,17 @@ export function readCheckTaskPortsResponse(r, end) {
       }
       case 4: {
         m.areAllClosed = r.bool();
+        break;
+      }
+      case 5: {
+        if ((tag & 7) === 2) {
+          const packedEnd = readEnd(r);
+          while (r.pos < packedEnd) m.ipv4OnlyPorts = withElement(m.ipv4OnlyPorts, r.uint32());
+        } else m.ipv4OnlyPorts = withElement(m.ipv4OnlyPorts, r.uint32());
+        break;
+      }
+      case 6: {
+        m.hasPublicIpv6 = r.bool();
         break;
       }
       default:

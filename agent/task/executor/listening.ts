@@ -3,6 +3,7 @@
  * namespace instead of connecting, so the application sees no probes, and the status can say where
  * the task listens instead.
  */
+import { isIPv4 } from 'node:net';
 import { type Clock, sleep } from '#lib/clock';
 import { formatIp, parseIp } from '#lib/ip/ip-block';
 import { isLoopback } from '#machine/images/registry-client/endpoint';
@@ -76,12 +77,26 @@ export function openPortsOf(pid: number, kernel: Kernel): Set<number> {
   return new Set(listeners.flatMap(({ host, port }) => (isLoopback(unmapped(host)) ? [] : port)));
 }
 
+type Families = Pick<CheckTaskPortsResponse, 'ipv4OnlyPorts' | 'hasPublicIpv6'>;
+
+/** Finds the ports that refuse IPv6 clients, and whether the node can have such clients. */
+export function familiesOf(pid: number, ports: readonly number[], kernel: Kernel): Families {
+  const listeners = tcpListenersOf(pid, kernel).filter(({ host }) => !isLoopback(unmapped(host)));
+  const ipv4OnlyPorts = ports.filter((port) => {
+    const hosts = listeners.flatMap((each) => (each.port === port ? unmapped(each.host) : []));
+    return hosts.length > 0 && hosts.every((host) => isIPv4(host));
+  });
+  // Each line begins with an address. The public ones are in 2000::/3.
+  const hasPublicIpv6 = /^[23]/m.test(kernel.readKernelFile('/proc/thread-self/net/if_inet6'));
+  return { ipv4OnlyPorts, hasPublicIpv6 };
+}
+
 /** The first of `ports` to which the edge could not connect; undefined if there is none. */
 export function findClosedPort(
   { id, pid }: { readonly id: string; readonly pid: number },
   ports: readonly number[],
   kernel: Kernel,
-): CheckTaskPortsResponse | undefined {
+): Omit<CheckTaskPortsResponse, keyof Families> | undefined {
   const listeners = tcpListenersOf(pid, kernel);
   const open = servedPorts(id, listeners, kernel);
   const closedPort = ports.find((port) => !open.has(port));

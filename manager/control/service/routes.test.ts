@@ -4,6 +4,7 @@ import { must } from '#lib/assert';
 import { stackLabel } from '#model/access/roles';
 import { ownLevel } from '#model/levels/table';
 import type { Labels } from '#model/settings/table';
+import { CheckTaskPortsResponse } from '#proto/gen/shoal';
 import {
   Annotations,
   CreateServiceRequest,
@@ -83,7 +84,7 @@ class Swarm {
         const open = this.openPorts;
         if (open === undefined) throw new Error('unknown method');
         const closedPort = ports.find((port) => !open.includes(port)) ?? 0;
-        return { closedPort, areAllClosed: false, advice: '', instead: '' };
+        return CheckTaskPortsResponse.create({ closedPort });
       },
     }),
   });

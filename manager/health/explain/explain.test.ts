@@ -8,9 +8,12 @@ import { type ServiceChange, TestCluster } from '#manager/tasks/orchestrator/tes
 import { durationOfMs, timestampOfMs } from '#model/base/time';
 import { ownLevel } from '#model/levels/table';
 import { statusFor } from '#model/reasons/task';
+import { CheckTaskPortsResponse } from '#proto/gen/shoal';
 import {
   Annotations,
   Endpoint,
+  Network,
+  NetworkAttachment,
   NodeDescription,
   NodeSpecAvailability,
   Placement,
@@ -19,6 +22,7 @@ import {
   RestartPolicy,
   RestartPolicyRestartCondition,
   ServiceRevisionCause,
+  type Task,
   TaskState,
   TaskStatus,
   UpdateConfig,
@@ -27,7 +31,7 @@ import {
 import { explainService } from './explain.ts';
 import { hint } from './finding.ts';
 import type { AgentOf } from './ports.ts';
-import { recoveredAfterMs } from './task.ts';
+import { explainTask, recoveredAfterMs } from './task.ts';
 
 let cluster: TestCluster;
 
@@ -86,6 +90,24 @@ scenario('explain: tasks start, run and are scaled down → nothing needs action
   await cluster.updateService('web', { replicas: 1 });
   await cluster.run(1_000);
   assert.equal(await explain(), '1 of 1 task running');
+});
+
+scenario('explain: a start-first update on a full network → offers stop-first', async () => {
+  await create({ replicas: 2 });
+  const networks = [NetworkAttachment.create({ network: Network.create({ id: 'full' }) })];
+  const old = must(cluster.running('web')[0], 'a task runs');
+  const next = { ...old, id: 'next', nodeId: '', meta: undefined };
+  const status = TaskStatus.create({ err: 'no free address', fullNetworkId: 'full' });
+  await cluster.store.update((tx) => tx.update('task', { ...old, networks }));
+  const { view } = cluster.store;
+  const scope = { view, service: must(view.service.get('web'), 'it was created'), nowMs: 0 };
+  const commandFor = (task: Task): string | undefined => {
+    const slot = { key: { slot: task.slot, nodeId: '' }, tasks: [task] };
+    return explainTask(scope, task, slot)?.hints?.[0]?.command;
+  };
+  const command = 'shoal service update --update-order stop-first web';
+  assert.equal(commandFor({ ...next, status }), command);
+  assert.equal(commandFor({ ...next, status, slot: 3 }), undefined, 'a further replica');
 });
 
 for (const [state, err, kind] of [
@@ -257,12 +279,8 @@ scenario(
       () => ({
         checkTaskPorts: async ({ ports }) => {
           const closedPort = ports.find((port) => !open.includes(port)) ?? 0;
-          return {
-            closedPort,
-            areAllClosed: false,
-            advice: '',
-            instead: closedPort === 80 ? 'on 3000' : '',
-          };
+          const instead = closedPort === 80 ? 'on 3000' : '';
+          return CheckTaskPortsResponse.create({ closedPort, instead });
         },
       });
     assert.deepEqual((await explain(0, listening(81))).split('\n').slice(1), [

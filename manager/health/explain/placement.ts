@@ -13,7 +13,7 @@ import { isBlockedByOldTask } from '#model/reasons/task';
 import { openRelease } from '#model/release/release';
 import { type Node, Task } from '#proto/gen/swarm';
 import { conditionsOf, stopFirstHint } from './conditions.ts';
-import { type Diagnosis, hint, type Scope, sliceSize } from './finding.ts';
+import { type Diagnosis, type Hint, hint, type Scope, sliceSize } from './finding.ts';
 import { judgeNodes, type Verdict } from './refusals.ts';
 import { explainVolume } from './volume.ts';
 
@@ -41,6 +41,11 @@ export async function explainPending(scope: Scope, pending: readonly Task[]): Pr
 /** Adds the remedy for tasks that wait for the resources of those that they replace. */
 function withOrderHint(scope: Scope, tasks: readonly Task[], diagnosis: Diagnosis): Diagnosis {
   if (!tasks.some(isBlockedByOldTask)) return diagnosis;
+  return { ...diagnosis, hints: [orderHint(scope), ...(diagnosis.hints ?? [])] };
+}
+
+/** How to go on if new tasks need what the old ones have. */
+export function orderHint(scope: Scope): Hint {
   const { service } = scope;
   // The command turns a rollback into an update, so it always needs the order of updates.
   const flags = [
@@ -48,8 +53,7 @@ function withOrderHint(scope: Scope, tasks: readonly Task[], diagnosis: Diagnosi
     ...['--update-order', 'stop-first'],
     ...(isRollback(service) ? ['--rollback-order', 'stop-first'] : []),
   ];
-  const remedy = stopFirstHint(scope, flags);
-  return { ...diagnosis, hints: [remedy, ...(diagnosis.hints ?? [])] };
+  return stopFirstHint(scope, flags);
 }
 
 /** Counts the tasks of other services only if they can be in the way. */

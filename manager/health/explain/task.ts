@@ -1,6 +1,7 @@
 /** Explains a task that does not wait for the scheduler. */
 
 import type { ReadTx } from '#manager/state/store/types';
+import { lacksAddressOfOldTask } from '#manager/tasks/allocator/full-network';
 import { shouldRestart } from '#manager/tasks/orchestrator/restart/policy';
 import type { Slot } from '#manager/tasks/orchestrator/slot';
 import { createdAtMs, hasEnded, isActive, reportedAtMs } from '#manager/tasks/orchestrator/task';
@@ -13,6 +14,7 @@ import { isJob } from '#model/service/iteration';
 import { type Service, type Task, TaskState } from '#proto/gen/swarm';
 import { explainEnd, explainFailure, failedAttempts, isFinishedRun, lifeMsOf } from './failures.ts';
 import { type Diagnosis, hint, type Scope, serviceName } from './finding.ts';
+import { orderHint } from './placement.ts';
 
 /** A task in a crash loop runs some of the time. It counts as recovered after at least this long. */
 export const recoveredAfterMs = 60_000;
@@ -31,7 +33,9 @@ export function explainTask(scope: Scope, task: Task, slot: Slot): Diagnosis | u
   const isOver = hasEnded(task) || !isActive(task);
   if (isOver && !shouldRestart(task, slot, scope.nowMs)) return explainEnd(scope, task);
   if (state === TaskState.NEW && err !== '') {
-    return { kind: 'network', needsAction: true, reason: err };
+    const isStuck = lacksAddressOfOldTask(scope.view, task, task.status?.fullNetworkId ?? '');
+    const hints = isStuck ? [orderHint(scope)] : [];
+    return { kind: 'network', needsAction: true, reason: err, hints };
   }
   if (state === TaskState.READY && isDependency(reasonOf(task)?.code))
     return dependency(scope, task);

@@ -121,6 +121,11 @@ export class ProblemKeeper extends ReconcileLoop {
     this.#losses = new NodeLosses(this.#startedMs);
   }
 
+  /** The advice for which it has asked the nodes. */
+  get advice(): readonly Problem[] {
+    return this.#ports.advice;
+  }
+
   #note(change: Change): void {
     const { table, kind, object, previous } = change;
     if (table === 'task') {

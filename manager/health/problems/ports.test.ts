@@ -89,6 +89,26 @@ test('ports: the service also publishes UDP → no problem', async (t) => {
   assert.deepEqual(begun, []);
 });
 
+test('ports: the program listens only on IPv4 → advice where IPv6 clients can come', async (t) => {
+  const cause = 'refuses IPv6 clients on port 8080, because its program listens only on IPv4';
+  const udp = { ...port, protocol: PortConfigProtocol.UDP };
+  const cases: [PortConfig[], boolean, string[]][] = [
+    [[port], true, [cause]],
+    [[port, udp], true, [cause]],
+    [[port], false, []],
+    [[{ ...port, hostIp: '192.0.2.1' }], true, []],
+  ];
+  for (const [ports, hasPublicIpv6, expected] of cases) {
+    const answer = { ...open, ipv4OnlyPorts: [8000], hasPublicIpv6 };
+    const [cluster, { advice, begun }] = await published(t, async () => answer, ports);
+    await pass(cluster, 10);
+    assert.deepEqual([advice(), begun], [expected, []]);
+    await cluster.updateService('web', { replicas: 0 });
+    await pass(cluster, 10);
+    assert.deepEqual(advice(), []);
+  }
+});
+
 test('ports: the task has a health check → no hint to add one', () => {
   const counts = [['NONE'], ['CMD', 'true']].map((words) => {
     const container = ContainerSpec.create({ healthcheck: HealthConfig.create({ test: words }) });

@@ -14,6 +14,10 @@ import {
 } from '#proto/gen/swarm';
 import type { AddressAllocator, NoAddress } from './address/address-allocator.ts';
 import { isAllocated, unattachableReason } from './endpoint.ts';
+import { lacksAddressOfOldTask } from './full-network.ts';
+
+const stopFirstAdvice =
+  '. With --update-order stop-first, the new task gets the address of the old one';
 
 export interface TaskContext {
   readonly view: ReadTx;
@@ -37,7 +41,11 @@ export function allocatedTask(task: Task, context: TaskContext): Task | undefine
     }
   }
   const attached = attach(task, service, context);
-  if ('reason' in attached) return withReason(task, attached, context.nowMs);
+  if ('reason' in attached) {
+    const isOrderAtFault = lacksAddressOfOldTask(context.view, task, attached.fullNetworkId ?? '');
+    const reason = attached.reason + (isOrderAtFault ? stopFirstAdvice : '');
+    return withReason(task, { ...attached, reason }, context.nowMs);
+  }
   return {
     ...task,
     networks: attached,

@@ -18,6 +18,8 @@ export interface Watched {
   readonly begun: string[];
   /** Such as `warning node-down n1`, with ` <` in front of those that have a root. */
   list(): string[];
+  /** The causes of the keeper's advice. */
+  advice(): string[];
   /** Replaces the keeper, as a change of the leader does. */
   restart(): Promise<void>;
 }
@@ -54,7 +56,8 @@ export function watch(
     openProblems(store.view).map((one) =>
       `${one.rootId && '< '}${severityText(one)} ${one.kind} ${one.objectName}`.trim(),
     );
-  return { voters, begun, list, restart };
+  const advice = (): string[] => keeper.advice.map(({ cause }) => cause);
+  return { voters, begun, list, advice, restart };
 }
 
 export async function started(
