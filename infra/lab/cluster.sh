@@ -29,20 +29,22 @@ cluster_await_daemons() {
   for host in $(hosts_all); do daemon_await "$host" "$SOCKET_SECONDS"; done
 }
 
+swarm_address() { with_port "$(host_address "$1")" "$SWARM_PORT"; }
+
 cluster_init() {
   step 'swarm init on m1'
   local spec=''
   [[ -z ${SHOAL_LAB_USERNS:-} ]] ||
     spec=$(printf ',"Spec":{"Labels":{"shoal.default-userns":"%s"}}' "$SHOAL_LAB_USERNS")
-  api m1 POST /swarm/init "$(printf '{"ListenAddr":"0.0.0.0:%s","AdvertiseAddr":"%s:%s"%s}' \
-    "$SWARM_PORT" "$(host_address m1)" "$SWARM_PORT" "$spec")" >/dev/null
+  api m1 POST /swarm/init "$(printf '{"ListenAddr":"0.0.0.0:%s","AdvertiseAddr":"%s"%s}' \
+    "$SWARM_PORT" "$(swarm_address m1)" "$spec")" >/dev/null
 }
 
 # cluster_join HOST TOKEN
 cluster_join() {
   api "$1" POST /swarm/join "$(printf \
-    '{"ListenAddr":"0.0.0.0:%s","AdvertiseAddr":"%s:%s","RemoteAddrs":["%s:%s"],"JoinToken":"%s"}' \
-    "$SWARM_PORT" "$(host_address "$1")" "$SWARM_PORT" "$(host_address m1)" "$SWARM_PORT" "$2")"
+    '{"ListenAddr":"0.0.0.0:%s","AdvertiseAddr":"%s","RemoteAddrs":["%s"],"JoinToken":"%s"}' \
+    "$SWARM_PORT" "$(swarm_address "$1")" "$(swarm_address m1)" "$2")"
 }
 
 # Managers join one by one, because each changes the quorum; workers join in parallel.

@@ -16,7 +16,7 @@ lab_exists() { state_is_ours || [[ -n $(cgroup_processes "$LAB_CGROUP") ]]; }
 parse_up() {
   local disk
   MANAGERS=3 WORKERS=2 BARE=0 ENGINES=0 DISKS=() SYSTEM=${SHOAL_LAB_ROOT:-}
-  PUBLIC=0 NAT=() APART=0 MTU='' DROP_FOREIGN=0 OUTSIDE=0
+  PUBLIC=0 NAT=() APART=0 MTU='' DROP_FOREIGN=0 OUTSIDE=0 IPV6_ONLY=0
   while (($# > 0)); do
     case $1 in
       --managers) MANAGERS=${2:-} ;;
@@ -46,6 +46,7 @@ parse_up_switch() {
     --bare) BARE=1 ;;
     --docker) BARE=1 ENGINES=1 ;;
     --public) PUBLIC=1 ;;
+    --ipv6-only) IPV6_ONLY=1 ;;
     --apart) APART=1 ;;
     --drop-foreign) DROP_FOREIGN=1 ;;
     --outside) OUTSIDE=1 ;;

@@ -47,7 +47,7 @@ daemon_choose_flags() {
     --data-root "$dir/data" --exec-root /run/shoal --pidfile "$dir/shoald.pid"
     -H "unix://$(host_socket "$1")" --cgroup-parent "$LAB_CGROUP/$1/shoal" --log-level info)
   # A rented machine has only what its user passes to `swarm init` or `swarm join`.
-  host_is_public "$1" || DAEMON_FLAGS+=(--swarm-default-advertise-addr "$(host_address "$1")")
+  host_is_rented "$1" || DAEMON_FLAGS+=(--swarm-default-advertise-addr "$(host_address "$1")")
   [[ ! -e $dir/etc/shoal.json ]] || DAEMON_FLAGS+=(--config-file "$dir/etc/shoal.json")
   [[ -z ${SHOAL_LAB_RUNTIME:-} ]] || DAEMON_FLAGS+=(--default-runtime "$SHOAL_LAB_RUNTIME")
   local -a extra

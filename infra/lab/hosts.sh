@@ -47,9 +47,9 @@ hosts_create() {
 
 # Writes /etc/hosts of all hosts, so that they can reach each other by name.
 hosts_write_names() {
-  local host names
-  names=$(printf '127.0.0.1 localhost\n::1 localhost ip6-localhost\n%s switch registry\n' \
-    "$SWITCH_ADDRESS")
+  local host names switch=$SWITCH_ADDRESS
+  [[ $(host_address m1) != *:* ]] || switch=$(address6_of "$switch")
+  names=$(printf '127.0.0.1 localhost\n::1 localhost ip6-localhost\n%s switch registry\n' "$switch")
   for host in $(hosts_all); do
     names+=$'\n'"$(host_address "$host") $host"
   done

@@ -76,6 +76,9 @@ link_settings() {
     say "address add $1/24 dev eth0"
     say "address add $(address6_of "$1")/64 dev eth0 nodad"
     say "route add default via $SWITCH_ADDRESS"
+  elif [[ $1 == *:* ]]; then
+    say "address add $1/64 dev eth0 nodad"
+    say "route add ::/0 via ${1%:*}:254"
   else
     say "address add $1/32 dev eth0"
     say "route add default via $SWITCH_ADDRESS dev eth0 onlink"
@@ -86,10 +89,15 @@ address6_of() {
   printf '%s:%s' "$SUBNET6" "${1##*.}"
 }
 
+# with_port ADDRESS PORT
+with_port() { if [[ $1 == *:* ]]; then printf '[%s]:%s' "$@"; else printf '%s:%s' "$@"; fi; }
+
 # The leading 02 marks a locally administered address.
 hardware_address() {
   local -a part
-  IFS=. read -ra part <<<"$1"
+  local address=$1
+  [[ $address != *:* ]] || address=$SUBNET.${address##*:}
+  IFS=. read -ra part <<<"$address"
   printf '02:4c:%02x:%02x:%02x:%02x' "${part[@]}"
 }
 

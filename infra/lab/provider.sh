@@ -6,13 +6,15 @@
 PUBLIC_SUBNET=203.0.113
 OUTSIDE_SUBNET=198.51.100
 OUTSIDE_NUMBER=240
+# The same for IPv6 (RFC 3849).
+PUBLIC_SUBNET6=2001:db8:
 # IPv6 needs 1,280 bytes; clouds offer up to 9,001.
 MTU_MIN=1280
 MTU_MAX=9001
 # A stateful firewall forgets an idle flow after this time, as Linux does for UDP without a reply.
 FLOW_SECONDS=30
 
-# Checks PUBLIC, NAT, APART and MTU of `parse_up`.
+# Checks the options of `parse_up` that concern the network.
 require_provider_request() {
   local host
   for host in "${NAT[@]}"; do
@@ -20,6 +22,8 @@ require_provider_request() {
       die "--nat $host: must be 'all', or one of the $MANAGERS managers and $WORKERS workers, such as m1"
   done
   ((APART == 0 || ${#NAT[@]} > 0)) || die '--apart separates hosts behind NAT: add --nat all'
+  ((IPV6_ONLY == 0 || ${#NAT[@]} + DROP_FOREIGN == 0)) ||
+    die '--nat and --drop-foreign work on IPv4 addresses: leave them out, or --ipv6-only'
   [[ -z $MTU ]] || { [[ $MTU =~ ^[1-9][0-9]{3}$ ]] && ((MTU >= MTU_MIN && MTU <= MTU_MAX)); } ||
     die "--mtu $MTU: between $MTU_MIN and $MTU_MAX"
 }
@@ -45,14 +49,29 @@ provider_create() {
     done
   fi
   ((OUTSIDE == 0)) || host_create outside "$subnet.$OUTSIDE_NUMBER"
+  ((IPV6_ONLY == 0)) || provider_remove_ipv4
   hosts_write_names
 }
 
-host_is_public() { [[ $(host_address "$1") == "$PUBLIC_SUBNET".* ]]; }
+provider_remove_ipv4() {
+  local host address subnet=$SUBNET6
+  ((PUBLIC == 0)) || subnet=$PUBLIC_SUBNET6
+  for host in $(hosts_all) outside; do
+    host_exists "$host" || continue
+    address=$(host_address "$host")
+    say "$subnet:${address##*.}" >"$(host_dir "$host")/address"
+  done
+}
+
+host_is_rented() { [[ $(host_address "$1") != "$SUBNET".* ]]; }
 
 # Sets the switch up for the options of `up`, and boots the host `outside`.
 provider_start() {
-  ((PUBLIC == 0)) || provider_route
+  if ((IPV6_ONLY == 1)); then
+    in_switch ip address add "$PUBLIC_SUBNET6:254/64" dev br0 nodad
+  elif ((PUBLIC == 1)); then
+    provider_route
+  fi
   ((${#NAT[@]} == 0)) || provider_translate
   ((APART == 0)) || in_switch nft -f - <<'END'
 table bridge apart {
