@@ -1,4 +1,4 @@
-/** Tells managers what a deployment's mounts would find on this node. */
+/** Tells managers what a deployment's mounts would find on this node, and lets unwanted files expire. */
 import { Limiter } from '#lib/limiter';
 import type { Handlers } from '#lib/rpc/types';
 import type { AnonymousVolumes } from '#machine/volumes/anonymous/anonymous-volumes';
@@ -8,7 +8,7 @@ import type { AgentService, CarriedVolumeState } from '#proto/gen/shoal';
 
 export interface MountCallsDeps {
   readonly carriedVolumes: Pick<CarriedVolumes, 'stateOf'>;
-  readonly anonymous: Pick<AnonymousVolumes, 'writtenPaths'>;
+  readonly anonymous: Pick<AnonymousVolumes, 'writtenPaths' | 'release'>;
   readonly disk: FolderDisk;
   hasBindSource(path: string): Promise<boolean>;
 }
@@ -19,7 +19,7 @@ export function mountCalls({
   disk,
   hasBindSource,
 }: MountCallsDeps): Required<
-  Pick<Handlers<typeof AgentService>, 'inspectMounts' | 'findWrittenPaths'>
+  Pick<Handlers<typeof AgentService>, 'inspectMounts' | 'findWrittenPaths' | 'releaseCopy'>
 > {
   // A path on a share that hangs blocks a thread, and must not take a second one.
   const lookups = new Limiter(1);
@@ -45,5 +45,9 @@ export function mountCalls({
     findWrittenPaths: async ({ taskId, paths }, { signal }) => ({
       paths: await anonymous.writtenPaths(taskId, paths, signal),
     }),
+    releaseCopy: async ({ name, taskId }) => {
+      await anonymous.release(name, taskId);
+      return {};
+    },
   };
 }

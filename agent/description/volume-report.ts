@@ -108,6 +108,7 @@ function discardedOf(volume: Volume): DiscardedVolume | undefined {
     ...volume.origin,
     serviceName: volume.origin.service,
     setAsideAt,
+    isKept: volume.aside?.isKept === true,
   });
 }
 

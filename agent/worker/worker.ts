@@ -2,6 +2,7 @@
  * The tasks of this node. Each assigned task is saved on disk and has its own runner. Tasks
  * continue without managers; assignments only add, change and remove them.
  */
+
 import { type Timer, within } from '#lib/clock';
 import { explain } from '#lib/errors';
 import { ReconcileLoop } from '#lib/reconcile-loop';
@@ -9,6 +10,7 @@ import { abortable } from '#lib/signal';
 import type { NodeTask } from '#machine/network/table-source';
 import { isActive, isTerminal, observedState } from '#model/base/task-state';
 import { carriesFiles } from '#model/files/carried';
+import { firstTaskIdOf } from '#model/volumes/anonymous';
 import type { AssignmentsMessage, Config, Secret, Task, TaskStatus } from '#proto/gen/swarm';
 import {
   AssignmentChangeAssignmentAction,
@@ -27,7 +29,7 @@ import type { Reporter } from './reporter.ts';
 import { Runner, type RunnerDeps } from './runner.ts';
 import type { TaskFile } from './task-file.ts';
 import type { StoredTask, TaskChange } from './task-record.ts';
-import { WrittenFiles, type WrittenFilesDeps } from './written-files.ts';
+import { mayHaveFiles, WrittenFiles, type WrittenFilesDeps } from './written-files.ts';
 
 /**
  * How long saved tasks whose containers must be started wait for a manager after the start of the
@@ -329,14 +331,23 @@ export class Worker {
     const runner = this.#runners.get(taskId);
     if (runner?.isRemoved === false) this.#statuses.offer(runner.task, status);
     if (status.state >= TaskState.RUNNING && carriesFiles(runner?.task.spec)) this.#files.wake();
-    if (status.state >= TaskState.RUNNING && status.container?.anonymousPaths.length)
-      this.#written.wake();
+    if (runner !== undefined && mayHaveFiles(runner)) this.#written.wake();
+    if (isTerminal(status.state)) this.#retryHeirsOf(runner);
     if (runner !== undefined && foldersOf(runner.task).length > 0) this.#folders.wake();
     if (runner !== undefined && hasListenersToReport(runner)) this.#listeners.wake();
     void this.#save({ kind: 'status', taskId, status });
   }
 
+  /** A task that inherits anonymous volumes waits until the former one has stopped. */
+  #retryHeirsOf(ended: Runner | undefined): void {
+    if (!ended?.status.container?.anonymousPaths.length) return;
+    const firstTaskId = firstTaskIdOf(ended.task);
+    for (const other of this.#runners.values())
+      if (other !== ended && firstTaskIdOf(other.task) === firstTaskId) other.retry();
+  }
+
   #forget(taskId: string): void {
+    this.#retryHeirsOf(this.#runners.get(taskId));
     if (carriesFiles(this.#runners.get(taskId)?.task.spec)) this.#files.wake();
     this.#runners.delete(taskId);
     this.#statuses.forget(taskId);

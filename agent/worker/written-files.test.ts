@@ -1,9 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  AnonymousVolumes,
-  anonymousVolumeName,
-} from '#machine/volumes/anonymous/anonymous-volumes';
+import { AnonymousVolumes } from '#machine/volumes/anonymous/anonymous-volumes';
+import { anonymousVolumeName } from '#model/volumes/anonymous';
 import { type Task, TaskState } from '#proto/gen/swarm';
 import { image, type Node, onNode, taskOf } from './testing/node.ts';
 

@@ -7,11 +7,9 @@ import { explain } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import { abortable } from '#lib/signal';
-import {
-  type AnonymousVolumes,
-  anonymousVolumeName,
-} from '#machine/volumes/anonymous/anonymous-volumes';
+import type { AnonymousVolumes } from '#machine/volumes/anonymous/anonymous-volumes';
 import { isTerminal } from '#model/base/task-state';
+import { anonymousVolumeName, firstTaskIdOf } from '#model/volumes/anonymous';
 import { TaskState } from '#proto/gen/swarm';
 import { originOf } from '../task/origins.ts';
 import { isMeantToEnd } from '../task/surviving-files.ts';
@@ -36,6 +34,15 @@ function pathsOf({ task, status }: Followed): readonly string[] {
   return isMeantToEnd(task) ? [] : (status.container?.anonymousPaths ?? []);
 }
 
+function isHeir({ task }: Followed): boolean {
+  return firstTaskIdOf(task) !== task.id;
+}
+
+/** Whether the task's anonymous volumes may have written files. Inherited ones may before it runs. */
+export function mayHaveFiles(one: Followed): boolean {
+  return pathsOf(one).length > 0 && (one.status.state >= TaskState.RUNNING || isHeir(one));
+}
+
 export class WrittenFiles extends ReconcileLoop {
   readonly #deps: WrittenFilesDeps;
   readonly #adopted = new WeakSet<Followed>();
@@ -54,7 +61,7 @@ export class WrittenFiles extends ReconcileLoop {
   #open(): readonly Followed[] {
     return this.#deps
       .runners()
-      .filter((one) => one.status.state >= TaskState.RUNNING && pathsOf(one).length > 0)
+      .filter(mayHaveFiles)
       .filter((one) => this.#settled.get(one) !== one.status.state);
   }
 
@@ -65,7 +72,7 @@ export class WrittenFiles extends ReconcileLoop {
     for (const one of open.filter((each) => !this.#seen.has(each))) {
       this.#seen.add(one);
       this.#pauseMs = lookMsMin;
-      this.#lookAtMs = Math.min(this.#lookAtMs, startMs + lookMsMin);
+      this.#lookAtMs = Math.min(this.#lookAtMs, startMs + (isHeir(one) ? 0 : lookMsMin));
     }
     const isDue = startMs >= this.#lookAtMs;
     for (const one of open) {
@@ -98,14 +105,15 @@ export class WrittenFiles extends ReconcileLoop {
     this.#adopted.add(one);
     const known = one.status.container?.writtenPaths ?? [];
     const others = paths.filter((path) => !known.includes(path));
-    const found = await anonymous.writtenPaths(one.task.id, others, signal);
+    const found = await anonymous.writtenPaths(firstTaskIdOf(one.task), others, signal);
     if (found.length > 0) one.noteContainer({ writtenPaths: [...known, ...found] });
     return found.length === others.length;
   }
 
   async #keep(one: Followed): Promise<boolean> {
+    const { task } = one;
     for (const path of pathsOf(one))
-      await this.#deps.anonymous.setAside(anonymousVolumeName(one.task.id, path));
+      await this.#deps.anonymous.setAside(anonymousVolumeName(firstTaskIdOf(task), path), task.id);
     return true;
   }
 }

@@ -4,13 +4,14 @@ import { isAbsolute, posix } from 'node:path';
 import type { Disk } from '#lib/disk/disk';
 import { ShoalError } from '#lib/errors';
 import { abortable, settleAll } from '#lib/signal';
+import { taskIdLabel } from '#model/base/task-name';
 import { anonymousSubpathRefusal, rootTargetRefusal, subpathRefusal } from '#model/checks/mount';
 import { copyLabel } from '#model/copies/names';
 import { settings } from '#model/settings/table';
 import type { TemplateContext } from '#model/templates/expand';
 import { expandTemplate } from '#model/templates/expand';
 import { cannotBePrivate, withDriverOrOptions } from '#model/userns/obstacles';
-import { anonymousPathsMax } from '#model/volumes/anonymous';
+import { anonymousPathsMax, anonymousVolumeName, firstTaskIdOf } from '#model/volumes/anonymous';
 import { containerFilesAdvice, isContainerFilesPath } from '#model/volumes/engine-paths';
 import { namedVolumeMounts, sourceKey } from '#model/volumes/mounts';
 import type { Mount, Task, TaskVolumes } from '#proto/gen/swarm';
@@ -22,8 +23,7 @@ import {
   MountType,
 } from '#proto/gen/swarm';
 import type { ImageInfo } from '../images/types.ts';
-import type { MountRequest, Runtime } from '../runtime/types.ts';
-import { anonymousVolumeName } from '../volumes/anonymous/anonymous-volumes.ts';
+import type { ContainerInfo, MountRequest, Runtime } from '../runtime/types.ts';
 import type { BindSource } from '../volumes/bind-sources.ts';
 import { hasShareBelow, isOnShare } from '../volumes/folder-kinds.ts';
 import { isSocketPath } from '../volumes/node-paths.ts';
@@ -33,8 +33,9 @@ import { isPluginDriver } from '../volumes/plugins/requests.ts';
 import type { Origin } from '../volumes/records.ts';
 import { requireUnmoved, subpathOf } from '../volumes/subpaths.ts';
 import { containersWith } from '../volumes/volume-users.ts';
-import type { LocalVolumes, Volume, VolumeDemands } from '../volumes/volumes.ts';
+import type { LocalVolumes, Volume, VolumeDemands, VolumeRequest } from '../volumes/volumes.ts';
 import { bindOptions, neededPropagation, tmpfsOptions } from './mount-options.ts';
+import { isAlive, type VolumeHeirs } from './volume-heirs.ts';
 
 /** The mounts to prepare, and the context that they need. */
 export interface MountInput {
@@ -44,6 +45,8 @@ export interface MountInput {
   /** The driver of the image's volumes; absent for `local`. */
   readonly volumeDriver?: string | undefined;
   readonly taskId: string;
+  /** Set if the task gets the anonymous volumes that an earlier one has created. */
+  readonly inherited?: { readonly firstTaskId: string; readonly heirs: VolumeHeirs } | undefined;
   /** Values for the templates in the mounts; undefined if there are no templates. */
   readonly context: TemplateContext | undefined;
   /** What the leader says about the volumes of a task. */
@@ -303,6 +306,7 @@ async function prepareVolume(
     demands,
     carriedVolumes = [],
     originOf,
+    inherited,
     isIsolated,
     copyId,
     privateName,
@@ -347,9 +351,8 @@ async function prepareVolume(
       return { source, volume: found.name, plugin: { driver: found.driver, takesContent } };
     }
   }
-  const replica = isAnonymous ? originOf?.(mount.target) : undefined;
-  const origin = replica && { ...replica, imageFiles: 0 };
-  const volume = await volumes.provide({ ...request, origin }, demands);
+  const origin = isAnonymous ? originOf?.(mount.target) : undefined;
+  const volume = await provideLocal({ ...request, origin }, { demands, inherited }, volumes);
   if (Object.keys(volume.options).length > 0) refuseForeign();
   requireOwner(mount, volume, copyId);
   return volumes.use([volume.name], async () => {
@@ -363,6 +366,20 @@ async function prepareVolume(
     const source = await subpathOf(disk, volume, subpath);
     return { source, volume: volume.name, ...(subpath !== '' && { subpath }) };
   });
+}
+
+/** An anonymous volume with options has its files in memory or elsewhere, and is not passed on. */
+function provideLocal(
+  { origin, ...request }: VolumeRequest,
+  { demands, inherited }: Pick<OneMountInput, 'demands' | 'inherited'>,
+  volumes: LocalVolumes,
+): Promise<Volume> {
+  const provide = (name: string): Promise<Volume> =>
+    volumes.provide({ ...request, name, origin: origin && { ...origin, imageFiles: 0 } }, demands);
+  if (!origin || !inherited || Object.keys(request.options).length > 0)
+    return provide(request.name);
+  const name = anonymousVolumeName(inherited.firstTaskId, origin.path);
+  return inherited.heirs.claim(inherited.firstTaskId, [origin], () => provide(name));
 }
 
 /**
@@ -412,10 +429,11 @@ export async function removeAnonymousVolumes(
   ownerId: string,
   { runtime, volumes, pluginVolumes }: Omit<MountParts, 'disk'>,
 ): Promise<void> {
-  const isUsed = async (name: string): Promise<boolean> =>
-    containersWith(await runtime.containers.list(), name).length > 0;
-  await volumes.removeOwnedBy(ownerId, isUsed);
-  await pluginVolumes?.removeOwnedBy(ownerId, isUsed);
+  const usersOf = async (name: string) => containersWith(await runtime.containers.list(), name);
+  // The earlier tasks of the replica do not run again, and would not remove the volume.
+  const mayRun = (one: ContainerInfo): boolean => isAlive(one) || !one.labels[taskIdLabel];
+  await volumes.removeOwnedBy(ownerId, async (name) => (await usersOf(name)).some(mayRun));
+  await pluginVolumes?.removeOwnedBy(ownerId, async (name) => (await usersOf(name)).length > 0);
 }
 
 function requireInside(mount: Mount, subpath: string, where: 'image' | 'volume'): void {
@@ -424,13 +442,14 @@ function requireInside(mount: Mount, subpath: string, where: 'image' | 'volume')
 }
 
 /** Where the container of a task has volumes that its spec does not name, also those of a takeover. */
-export function anonymousPathsOf({ id, spec }: Task, mounts: readonly MountRequest[]): string[] {
+export function anonymousPathsOf(task: Task, mounts: readonly MountRequest[]): string[] {
   const mayBeNamed = (path: string): boolean =>
-    namedVolumeMounts(spec).some(
+    namedVolumeMounts(task.spec).some(
       ({ target }) => target.includes('{{') || isSameTarget(target, path),
     );
   const isAnonymous = ({ volume, target }: MountRequest): boolean =>
-    volume === anonymousVolumeName(id, target) || (Boolean(volume) && !mayBeNamed(target));
+    volume === anonymousVolumeName(firstTaskIdOf(task), target) ||
+    (Boolean(volume) && !mayBeNamed(target));
   return mounts
     .filter(isAnonymous)
     .slice(0, anonymousPathsMax)

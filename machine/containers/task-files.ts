@@ -20,6 +20,7 @@ import {
   startWithVolumes,
 } from './mounts.ts';
 import { isTree, SecretFiles, type SecretFilesDeps } from './secret-files.ts';
+import { VolumeHeirs } from './volume-heirs.ts';
 
 export interface TaskFilesOptions {
   readonly dataRoot: string;
@@ -33,6 +34,7 @@ export type TaskFilesDeps = MountParts &
 
 export class TaskFiles {
   readonly inheritances: Inheritances;
+  readonly heirs: VolumeHeirs;
   readonly secrets: SecretFiles;
   readonly carriedVolumes: CarriedVolumes;
   readonly #directory: string;
@@ -42,6 +44,7 @@ export class TaskFiles {
     this.#directory = join(options.dataRoot, 'containers');
     this.#deps = deps;
     this.inheritances = new Inheritances(options.dataRoot, deps);
+    this.heirs = new VolumeHeirs(deps);
     this.carriedVolumes = new CarriedVolumes(deps);
     this.secrets = new SecretFiles(join(options.execRoot, 'secrets'), deps);
   }

@@ -136,6 +136,8 @@ export interface ContainerRequest extends ContainerSettings, NodeAccess {
   /** The uid and gid that get the files which a task carries. Each start writes them again. */
   readonly filesOwner?: readonly [number, number];
   readonly hostname: string;
+  /** A hostname that stands for the short id. The containers of one replica have the same. */
+  readonly idAlias?: string;
   readonly tty: boolean;
   readonly openStdin: boolean;
   /** Only stored: the default grace period for callers that stop the container. */

@@ -36,6 +36,8 @@ export interface Aside {
   readonly isUsed?: boolean;
   /** When a copy of the kind `discarded` was set aside. It keeps its name. */
   readonly atMs?: number;
+  /** A replica may return to the copy of the kind `discarded`: the leader has not released it. */
+  readonly isKept?: boolean;
 }
 
 /** The replica whose task has an anonymous volume. */
@@ -51,6 +53,8 @@ export interface Origin {
   readonly isCovered: boolean;
   /** How many files with content the image has given it; absent if that is not known. */
   readonly imageFiles?: number;
+  /** An earlier task has created the volume. */
+  readonly isInherited?: boolean;
   /** The size of the copy, once it is set aside and measured. */
   readonly sizeBytes?: number;
 }

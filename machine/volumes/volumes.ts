@@ -290,11 +290,13 @@ export class LocalVolumes {
 
   /**
    * Removes the volume and its data. `usedBy` names the containers that mount it. Throws
-   * `not_found`, or `already_exists` with Docker's text if there are any.
+   * `not_found`, or `already_exists` with Docker's text if there are any. With `taskId`, a volume
+   * stays if it no longer belongs to that task.
    */
-  async remove(name: string, usedBy: readonly string[]): Promise<void> {
+  async remove(name: string, usedBy: readonly string[], taskId?: string): Promise<void> {
     return this.#mutex.run(name, async () => {
       const volume = await this.inspect(name);
+      if (taskId !== undefined && volume.ownerTaskId !== taskId) return;
       this.shelf.refuseRemoval(volume);
       if (usedBy.length > 0 || this.gate.isHeld(name)) {
         const isRead = this.gate.isHeld(name, 'read');
@@ -472,8 +474,8 @@ export class LocalVolumes {
    */
   async removeOwnedBy(taskId: string, isUsed?: (name: string) => Promise<boolean>): Promise<void> {
     for (const { name, ownerTaskId } of await this.list()) {
-      if (ownerTaskId !== taskId || (await this.anonymous.setAside(name))) continue;
-      if (!(await isUsed?.(name))) await this.remove(name, []);
+      if (ownerTaskId !== taskId || (await this.anonymous.setAside(name, taskId))) continue;
+      if (!(await isUsed?.(name))) await this.remove(name, [], taskId);
     }
   }
 }

@@ -19,7 +19,12 @@ export const ownLevel: Level = 8;
 
 export const oldestRelease: string = releases[oldestLevel];
 
-export const levels = {} as const satisfies Record<string, Level>;
+export const levels = {
+  /** As the leader, it passes anonymous volumes on to a restarted replica. As a node, it mounts them. */
+  inheritedVolumes: 8,
+  /** As the leader, it gives the replicas of new services lasting hostnames. As a node, it uses them. */
+  keptHostnames: 8,
+} as const satisfies Record<string, Level>;
 
 export type Feature = keyof typeof levels;
 

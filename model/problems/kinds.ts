@@ -103,8 +103,8 @@ export const problemKinds = {
     'a volume was [recovered without a command](backups.md#recovery-without-a-command). It is ' +
     'listed until you remove the old copy or its node',
   'files-set-aside':
-    'a task that had written to an [anonymous volume](volumes.md#anonymous-volumes) has ended, ' +
-    'and no consent to updates covers the files. It is listed until the copies expire or you remove them',
+    'a replica has lost the files of an [anonymous volume](volumes.md#anonymous-volumes), ' +
+    'and no consent to updates covers them. It is listed until the copies expire or you remove them',
   'volume-bypassed':
     "a service mounts a directory above its image's `VOLUME`, and so writes its files to an " +
     '[anonymous volume](volumes.md#anonymous-volumes)',

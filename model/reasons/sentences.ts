@@ -43,6 +43,8 @@ const sentences = {
   'volume-in-operation': atVolume,
   'volume-in-use': atVolume,
   'without-data': quoted,
+  'node-awaited': ({ hostname, detail }) =>
+    `waiting up to ${detail} for node ${hostname}, which has the anonymous volumes of the replica`,
   // The orchestrator
   'service-awaited': ({ service, detail }) => `waiting for service ${service} to ${detail}`,
   'service-missing': ({ service }) => `waiting for service ${service}, which does not exist`,

@@ -207,7 +207,7 @@ export const settings = {
   }),
   volumesDisposable: data('shoal.volumes.disposable', word('true', 'false'), {
     initial: 'false',
-    help: 'The volumes of the service need no backup, and a rebuild starts those without one empty',
+    help: 'The volumes of the service need no backup: a rebuild starts those without one empty, and each task gets new anonymous ones',
   }),
   volumesNear: data('shoal.volumes.near', list(text('the name of a volume')), {
     initial: '',

@@ -17,6 +17,7 @@ const kinds = {
   'shoal.alert-failure': { hasEvents: false },
   'shoal.alert-ledger': { hasEvents: false },
   'shoal.alert-mute': { hasEvents: false },
+  'shoal.anonymous-volumes': { isPublic: true, hasEvents: false },
   'shoal.backup-target': { isPublic: true, hasEvents: true },
   'shoal.certificate': { hasEvents: true },
   'shoal.confirmed-protections': { hasEvents: false },

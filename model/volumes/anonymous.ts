@@ -1,4 +1,5 @@
-/** The anonymous volumes of tasks, whose files no later task gets, and which of these files matter. */
+/** The anonymous volumes of tasks: their names, and which of their files matter. */
+import { sha256Hex } from '#lib/sha256';
 import {
   type Mount,
   MountType,
@@ -14,12 +15,22 @@ import { isDisposable } from './away.ts';
 import { isDataPath } from './data-mounts.ts';
 import { normalPath } from './normal-path.ts';
 
-/** How long a node keeps the files of an ended task: longer than a weekend with holidays. */
+/** How long a node keeps files that no task gets again: longer than a weekend with holidays. */
 export const discardedKeptDays = 7;
 export const discardedKeptMs = discardedKeptDays * 24 * 60 * 60_000;
 
 /** Each status of a task has these paths, so they must stay small. */
 export const anonymousPathsMax = 8;
+
+/** Derived from the task that creates it, so that preparing that task twice creates one volume. */
+export function anonymousVolumeName(firstTaskId: string, target: string): string {
+  return sha256Hex(`${firstTaskId} ${target}`);
+}
+
+/** The task that has created this task's anonymous volumes: an earlier one of its replica, or itself. */
+export function firstTaskIdOf({ id, nodeId, inheritance }: Task): string {
+  return inheritance?.nodeId === nodeId ? inheritance.firstTaskId : id;
+}
 
 export function mountAt(spec: TaskSpec | undefined, path: string): Mount | undefined {
   return spec?.container?.mounts.find(({ target }) => normalPath(target) === normalPath(path));

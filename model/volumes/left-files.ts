@@ -81,6 +81,7 @@ function anonymousFindings(
 ): Finding<LeftKind>[] {
   const written = writtenOf(task, service);
   const name = taskName(task);
+  const fate = isReplica(task) ? 'its replacement starts without them' : 'they stay on the node';
   return (written ?? anonymousPathsIn(task, service.spec)).map((raw) => {
     const path = printable(raw, 200);
     const has = written === undefined ? 'may have written' : 'has written';
@@ -89,7 +90,7 @@ function anonymousFindings(
       Name: service.spec?.annotations?.name ?? '',
       Detail: path,
       Harm: written === undefined ? 'unknown' : 'data',
-      Text: `task ${name} ${has} files to its anonymous volume at ${path}, and its replacement starts without them`,
+      Text: `task ${name} ${has} files to its anonymous volume at ${path}, and ${fate}`,
       Remedy: `To keep them, run "docker cp ${name}:${path} ." on node ${hostnameOf(node)}, and mount a named volume at that path`,
     };
   });

@@ -146,7 +146,18 @@ export declare function createInspectMountsResponse(init?: Partial<InspectMounts
 export declare function readInspectMountsResponse(reader: Reader, end: number): InspectMountsResponse;
 export declare function writeInspectMountsResponse(message: InspectMountsResponse, writer: Writer): Writer;
 
+export interface ReleaseCopyRequest {
+  readonly name: string;
+  /** As in `DiscardedVolume`. The call does nothing if a later task has had the volume since. */
+  readonly taskId: string;
+}
+export declare const ReleaseCopyRequest: MessageType<ReleaseCopyRequest>;
+export declare function createReleaseCopyRequest(init?: Partial<ReleaseCopyRequest>): ReleaseCopyRequest;
+export declare function readReleaseCopyRequest(reader: Reader, end: number): ReleaseCopyRequest;
+export declare function writeReleaseCopyRequest(message: ReleaseCopyRequest, writer: Writer): Writer;
+
 export interface FindWrittenPathsRequest {
+  /** The task that has created the volumes. */
   readonly taskId: string;
   /** As in `ContainerStatus.anonymous_paths`. */
   readonly paths: readonly string[];
@@ -2300,6 +2311,7 @@ export declare const AgentService: {
     readonly removeVolume: Method<RemoveNodeVolumeRequest, RemoveNodeVolumeResponse, false, false>;
     readonly inspectMounts: Method<InspectMountsRequest, InspectMountsResponse, false, false>;
     readonly findWrittenPaths: Method<FindWrittenPathsRequest, FindWrittenPathsResponse, false, false>;
+    readonly releaseCopy: Method<ReleaseCopyRequest, VolumeWorkResponse, false, false>;
     readonly adoptVolumes: Method<AdoptVolumesRequest, AdoptVolumesResponse, false, false>;
     readonly stageVolumes: Method<StageVolumesRequest, VolumeWorkResponse, false, false>;
     readonly sendVolume: Method<TransferRequest, TransferResponse, true, true>;

@@ -318,6 +318,35 @@ export function readInspectMountsResponse(r, end) {
 }
 export const InspectMountsResponse = /* @__PURE__ */ messageType('shoal.v1.InspectMountsResponse', createInspectMountsResponse, writeInspectMountsResponse, readInspectMountsResponse);
 
+export function createReleaseCopyRequest(init) {
+  return { name: '', taskId: '', ...init };
+}
+export function writeReleaseCopyRequest(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.taskId !== '') w.uint32(18).string(m.taskId);
+  return w;
+}
+export function readReleaseCopyRequest(r, end) {
+  const m = createReleaseCopyRequest();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.taskId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ReleaseCopyRequest = /* @__PURE__ */ messageType('shoal.v1.ReleaseCopyRequest', createReleaseCopyRequest, writeReleaseCopyRequest, readReleaseCopyRequest);
+
 export function createFindWrittenPathsRequest(init) {
   return { taskId: '', paths: emptyList, ...init };
 }
@@ -6862,6 +6891,14 @@ export const AgentService = {
       path: '/shoal.v1.Agent/FindWrittenPaths',
       request: FindWrittenPathsRequest,
       response: FindWrittenPathsResponse,
+      requestStream: false,
+      responseStream: false,
+      roles: ["manager"],
+    },
+    releaseCopy: {
+      path: '/shoal.v1.Agent/ReleaseCopy',
+      request: ReleaseCopyRequest,
+      response: VolumeWorkResponse,
       requestStream: false,
       responseStream: false,
       roles: ["manager"],

@@ -1890,6 +1890,8 @@ export interface NodeDescription {
   readonly floating: FloatingReport | undefined;
   /** What the node's version can do, see `model/levels/table.ts`. Zero for Docker Engines. */
   readonly level: number;
+  /** Absent if they are not known, as for Docker Engines and nodes before level 8. */
+  readonly gpus: NodeGpus | undefined;
 }
 export declare const NodeDescription: MessageType<NodeDescription>;
 export declare function createNodeDescription(init?: Partial<NodeDescription>): NodeDescription;
@@ -2009,11 +2011,53 @@ export interface DiscardedVolume {
   /** 0 until the node has measured the copy. */
   readonly sizeBytes: number;
   readonly taskId: string;
+  readonly slot: number;
+  /** The node keeps it for a restart of its replica, until the leader calls `ReleaseCopy`. */
+  readonly isKept: boolean;
 }
 export declare const DiscardedVolume: MessageType<DiscardedVolume>;
 export declare function createDiscardedVolume(init?: Partial<DiscardedVolume>): DiscardedVolume;
 export declare function readDiscardedVolume(reader: Reader, end: number): DiscardedVolume;
 export declare function writeDiscardedVolume(message: DiscardedVolume, writer: Writer): Writer;
+
+/** The anonymous volumes that the tasks of a replica pass on to one another. */
+export interface AnonymousVolumes {
+  readonly nodeId: string;
+  /** The task that has created them. Their names are derived from its id. */
+  readonly firstTaskId: string;
+  /** As in `ContainerStatus`. */
+  readonly writtenPaths: readonly string[];
+  /** Only a task whose spec has this `containerDigest` gets them. */
+  readonly containerDigest: string;
+}
+export declare const AnonymousVolumes: MessageType<AnonymousVolumes>;
+export declare function createAnonymousVolumes(init?: Partial<AnonymousVolumes>): AnonymousVolumes;
+export declare function readAnonymousVolumes(reader: Reader, end: number): AnonymousVolumes;
+export declare function writeAnonymousVolumes(message: AnonymousVolumes, writer: Writer): Writer;
+
+/** The GPUs of a node. All names are those of CDI devices, such as `nvidia.com/gpu=0`. */
+export interface NodeGpus {
+  /** One for each card, however many names it has. */
+  readonly cards: readonly GpuCard[];
+  /** The names that belong to no single card, such as `nvidia.com/gpu=all`. */
+  readonly otherNames: readonly string[];
+  /** The node has NVIDIA's hook, which does not tell its cards. */
+  readonly hasHook: boolean;
+}
+export declare const NodeGpus: MessageType<NodeGpus>;
+export declare function createNodeGpus(init?: Partial<NodeGpus>): NodeGpus;
+export declare function readNodeGpus(reader: Reader, end: number): NodeGpus;
+export declare function writeNodeGpus(message: NodeGpus, writer: Writer): Writer;
+
+export interface GpuCard {
+  /** The name with the UUID, if there is one: an index may change at a reboot. */
+  readonly name: string;
+  readonly aliases: readonly string[];
+}
+export declare const GpuCard: MessageType<GpuCard>;
+export declare function createGpuCard(init?: Partial<GpuCard>): GpuCard;
+export declare function readGpuCard(reader: Reader, end: number): GpuCard;
+export declare function writeGpuCard(message: GpuCard, writer: Writer): Writer;
 
 /** A problem of a node that an operator should know of. It ends when its cause does. */
 export interface NodeCondition {
@@ -2102,7 +2146,7 @@ export interface ContainerStatus {
   readonly exitCode: number;
   /** Shoal only. If the task was created without a digest: that of its container's image. */
   readonly imageDigest: string;
-  /** Shoal only. Where the container has anonymous volumes, which no later task gets. */
+  /** Shoal only. Where the container has anonymous volumes. */
   readonly anonymousPaths: readonly string[];
   /** Shoal only. Set once a task with `Task.upstream` listens, or was waited for in vain. */
   readonly listeners: Listeners | undefined;
@@ -4915,6 +4959,8 @@ export interface Service {
   readonly copyId: string;
   /** Shoal only. It has no tasks, because its copy has yet to restore the volumes. */
   readonly awaitsData: boolean;
+  /** Shoal only. `Task.kept_hostname` is derived from it. Empty for a service from Docker or from before level 8, whose hostnames are the ids of its containers. */
+  readonly hostnameSeed: string;
 }
 export declare const Service: MessageType<Service>;
 export declare function createService(init?: Partial<Service>): Service;
@@ -5095,6 +5141,12 @@ export interface Task {
   readonly copyId: string;
   /** Shoal only. Set with the assignment if the container must get its own user namespace. */
   readonly hasOwnUserns: boolean;
+  /** Shoal only. Set if the task restarts a replica with anonymous volumes. It gets them on their node. */
+  readonly inheritance: AnonymousVolumes | undefined;
+  /** Shoal only. Set with the assignment: the default hostname if the container has data. */
+  readonly keptHostname: string;
+  /** Shoal only. Set with the assignment: the CDI names of the GPUs for its counts and reservations. */
+  readonly assignedGpus: readonly string[];
 }
 export declare const Task: MessageType<Task>;
 export declare function createTask(init?: Partial<Task>): Task;

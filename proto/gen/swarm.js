@@ -4294,7 +4294,7 @@ export function readEngineDescription(r, end) {
 export const EngineDescription = /* @__PURE__ */ messageType('docker.swarmkit.v1.EngineDescription', createEngineDescription, writeEngineDescription, readEngineDescription);
 
 export function createNodeDescription(init) {
-  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, volumes: emptyList, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, lackCodes: emptyList, unchecked: emptyList, unconfirmed: emptyList, packageManager: '', cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', runtimes: emptyList, hostNetworks: emptyList, floating: undefined, level: 0, ...init };
+  return { hostname: '', platform: undefined, resources: undefined, engine: undefined, tlsInfo: undefined, fips: false, csiInfo: emptyList, lacks: emptyList, dataPathAddress: '', gatewayIpv6: false, networkTables: false, volumes: emptyList, removedVolumes: emptyList, hasUnlistedVolumes: false, conditions: emptyList, lackCodes: emptyList, unchecked: emptyList, unconfirmed: emptyList, packageManager: '', cgroupVersion: 0, edge: undefined, volumeSupport: undefined, bootId: '', runtimes: emptyList, hostNetworks: emptyList, floating: undefined, level: 0, gpus: undefined, ...init };
 }
 export function writeNodeDescription(m, w) {
   if (m.hostname !== '') w.uint32(10).string(m.hostname);
@@ -4324,6 +4324,7 @@ export function writeNodeDescription(m, w) {
   if (m.hostNetworks !== emptyList) for (const v of m.hostNetworks) w.uint32(12802).string(v);
   if (m.floating !== undefined) writeFloatingReport(m.floating, w.uint32(13202).fork()).ldelim();
   if (m.level !== 0) w.uint32(13600).uint32(m.level);
+  if (m.gpus !== undefined) writeNodeGpus(m.gpus, w.uint32(14722).fork()).ldelim();
   return w;
 }
 export function readNodeDescription(r, end) {
@@ -4437,6 +4438,10 @@ export function readNodeDescription(r, end) {
       }
       case 1700: {
         m.level = r.uint32();
+        break;
+      }
+      case 1840: {
+        m.gpus = readNodeGpus(r, readEnd(r));
         break;
       }
       default:
@@ -4708,7 +4713,7 @@ export function readNodeVolume(r, end) {
 export const NodeVolume = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeVolume', createNodeVolume, writeNodeVolume, readNodeVolume);
 
 export function createDiscardedVolume(init) {
-  return { serviceName: '', path: '', setAsideAt: undefined, isCovered: false, serviceId: '', specVersion: 0, sizeBytes: 0, taskId: '', ...init };
+  return { serviceName: '', path: '', setAsideAt: undefined, isCovered: false, serviceId: '', specVersion: 0, sizeBytes: 0, taskId: '', slot: 0, isKept: false, ...init };
 }
 export function writeDiscardedVolume(m, w) {
   if (m.serviceName !== '') w.uint32(10).string(m.serviceName);
@@ -4719,6 +4724,8 @@ export function writeDiscardedVolume(m, w) {
   if (m.specVersion !== 0) writeUint64(w.uint32(48), m.specVersion);
   if (m.sizeBytes !== 0) writeUint64(w.uint32(56), m.sizeBytes);
   if (m.taskId !== '') w.uint32(66).string(m.taskId);
+  if (m.slot !== 0) writeUint64(w.uint32(72), m.slot);
+  if (m.isKept !== false) w.uint32(80).bool(m.isKept);
   return w;
 }
 export function readDiscardedVolume(r, end) {
@@ -4758,6 +4765,14 @@ export function readDiscardedVolume(r, end) {
         m.taskId = r.string();
         break;
       }
+      case 9: {
+        m.slot = readUint64(r);
+        break;
+      }
+      case 10: {
+        m.isKept = r.bool();
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -4765,6 +4780,108 @@ export function readDiscardedVolume(r, end) {
   return m;
 }
 export const DiscardedVolume = /* @__PURE__ */ messageType('docker.swarmkit.v1.DiscardedVolume', createDiscardedVolume, writeDiscardedVolume, readDiscardedVolume);
+
+export function createAnonymousVolumes(init) {
+  return { nodeId: '', firstTaskId: '', writtenPaths: emptyList, containerDigest: '', ...init };
+}
+export function writeAnonymousVolumes(m, w) {
+  if (m.nodeId !== '') w.uint32(10).string(m.nodeId);
+  if (m.firstTaskId !== '') w.uint32(18).string(m.firstTaskId);
+  if (m.writtenPaths !== emptyList) for (const v of m.writtenPaths) w.uint32(26).string(v);
+  if (m.containerDigest !== '') w.uint32(34).string(m.containerDigest);
+  return w;
+}
+export function readAnonymousVolumes(r, end) {
+  const m = createAnonymousVolumes();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.nodeId = r.string();
+        break;
+      }
+      case 2: {
+        m.firstTaskId = r.string();
+        break;
+      }
+      case 3: {
+        m.writtenPaths = withElement(m.writtenPaths, r.string());
+        break;
+      }
+      case 4: {
+        m.containerDigest = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const AnonymousVolumes = /* @__PURE__ */ messageType('docker.swarmkit.v1.AnonymousVolumes', createAnonymousVolumes, writeAnonymousVolumes, readAnonymousVolumes);
+
+export function createNodeGpus(init) {
+  return { cards: emptyList, otherNames: emptyList, hasHook: false, ...init };
+}
+export function writeNodeGpus(m, w) {
+  if (m.cards !== emptyList) for (const v of m.cards) writeGpuCard(v, w.uint32(10).fork()).ldelim();
+  if (m.otherNames !== emptyList) for (const v of m.otherNames) w.uint32(18).string(v);
+  if (m.hasHook !== false) w.uint32(24).bool(m.hasHook);
+  return w;
+}
+export function readNodeGpus(r, end) {
+  const m = createNodeGpus();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.cards = withElement(m.cards, readGpuCard(r, readEnd(r)));
+        break;
+      }
+      case 2: {
+        m.otherNames = withElement(m.otherNames, r.string());
+        break;
+      }
+      case 3: {
+        m.hasHook = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const NodeGpus = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeGpus', createNodeGpus, writeNodeGpus, readNodeGpus);
+
+export function createGpuCard(init) {
+  return { name: '', aliases: emptyList, ...init };
+}
+export function writeGpuCard(m, w) {
+  if (m.name !== '') w.uint32(10).string(m.name);
+  if (m.aliases !== emptyList) for (const v of m.aliases) w.uint32(18).string(v);
+  return w;
+}
+export function readGpuCard(r, end) {
+  const m = createGpuCard();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.name = r.string();
+        break;
+      }
+      case 2: {
+        m.aliases = withElement(m.aliases, r.string());
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const GpuCard = /* @__PURE__ */ messageType('docker.swarmkit.v1.GpuCard', createGpuCard, writeGpuCard, readGpuCard);
 
 export function createNodeCondition(init) {
   return { type: '', summary: '', message: '', refusesTasks: false, ...init };
@@ -13455,7 +13572,7 @@ export function readNodeFitness(r, end) {
 export const NodeFitness = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeFitness', createNodeFitness, writeNodeFitness, readNodeFitness);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, runsInDocker: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, repeatedSpecVersion: undefined, unaskedLosses: emptyList, upstream: undefined, copyId: '', awaitsData: false, ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, runsInDocker: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, repeatedSpecVersion: undefined, unaskedLosses: emptyList, upstream: undefined, copyId: '', awaitsData: false, hostnameSeed: '', ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -13489,6 +13606,7 @@ export function writeService(m, w) {
   if (m.upstream !== undefined) writeUpstreamStatus(m.upstream, w.uint32(9602).fork()).ldelim();
   if (m.copyId !== '') w.uint32(9682).string(m.copyId);
   if (m.awaitsData !== false) w.uint32(9688).bool(m.awaitsData);
+  if (m.hostnameSeed !== '') w.uint32(14722).string(m.hostnameSeed);
   return w;
 }
 export function readService(r, end) {
@@ -13605,6 +13723,10 @@ export function readService(r, end) {
       }
       case 1211: {
         m.awaitsData = r.bool();
+        break;
+      }
+      case 1840: {
+        m.hostnameSeed = r.string();
         break;
       }
       default:
@@ -13928,7 +14050,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = /* @__PURE__ */ messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, probation: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, isIsolated: false, upstream: undefined, copyId: '', hasOwnUserns: false, ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, probation: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, isIsolated: false, upstream: undefined, copyId: '', hasOwnUserns: false, inheritance: undefined, keptHostname: '', assignedGpus: emptyList, ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -13966,6 +14088,9 @@ export function writeTask(m, w) {
   if (m.upstream !== undefined) writeTaskUpstream(m.upstream, w.uint32(9602).fork()).ldelim();
   if (m.copyId !== '') w.uint32(9682).string(m.copyId);
   if (m.hasOwnUserns !== false) w.uint32(9760).bool(m.hasOwnUserns);
+  if (m.inheritance !== undefined) writeAnonymousVolumes(m.inheritance, w.uint32(14722).fork()).ldelim();
+  if (m.keptHostname !== '') w.uint32(14730).string(m.keptHostname);
+  if (m.assignedGpus !== emptyList) for (const v of m.assignedGpus) w.uint32(14738).string(v);
   return w;
 }
 export function readTask(r, end) {
@@ -14104,6 +14229,18 @@ export function readTask(r, end) {
       }
       case 1220: {
         m.hasOwnUserns = r.bool();
+        break;
+      }
+      case 1840: {
+        m.inheritance = readAnonymousVolumes(r, readEnd(r));
+        break;
+      }
+      case 1841: {
+        m.keptHostname = r.string();
+        break;
+      }
+      case 1842: {
+        m.assignedGpus = withElement(m.assignedGpus, r.string());
         break;
       }
       default:

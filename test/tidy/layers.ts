@@ -133,6 +133,7 @@ const outside: Readonly<Record<string, readonly string[]>> = {
     ...withMessages,
     'machine',
     'manager/state/events',
+    'manager/state/places',
     'manager/state/store',
     'npm',
   ],

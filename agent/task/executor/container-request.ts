@@ -15,6 +15,7 @@ import {
   ulimitsWithDefaults,
 } from '#machine/containers/defaults';
 import { withHttpCheck } from '#machine/containers/health';
+import { anonymousPathsOf } from '#machine/containers/mounts';
 import type { Healthcheck } from '#machine/images/registry-client/image-config';
 import type { ContainerRequest, MountRequest, ResourceRequest } from '#machine/runtime/types';
 import { stackOf } from '#model/access/roles';
@@ -25,6 +26,7 @@ import { httpCheckOf } from '#model/probes/http-check';
 import { hasPrimaryCheck } from '#model/probes/primary';
 import { secretVariablesOf } from '#model/secrets/env';
 import { stopGraceMs } from '#model/service/defaults';
+import { keptHostnameOf } from '#model/volumes/hostnames';
 import { isOneOff } from '#model/service/one-off';
 import { runtimeOf } from '#model/service/runtimes';
 import { settings } from '#model/settings/table';
@@ -54,15 +56,20 @@ export interface RequestInput {
 }
 
 /**
- * The hostname in the spec. By default, as in Docker, the short container id or, in the node's own
- * network or UTS namespace, the node's hostname.
+ * The hostname in the spec. By default, the node's hostname in its network or UTS namespace, and
+ * otherwise the one that the replica keeps, or the short container id.
  */
-export function hostnameOf(task: Task, spec: ContainerSpec, context: TemplateContext): string {
+export function hostnameOf(
+  task: Task,
+  spec: ContainerSpec,
+  { context, mounts }: Pick<RequestInput, 'context' | 'mounts'>,
+): string {
   const [wanted = ''] = expandNames([spec.hostname], context);
   if (wanted !== '') return wanted;
   const sharesUts = entriesOf(spec.labels[settings.namespaces.name]).includes('uts');
   const ofNode = sharesUts || networkingOf(task).kind === 'host' ? context.Node.Hostname : '';
-  return ofNode || containerIdOf(task.id).slice(0, 12);
+  const kept = keptHostnameOf(task, anonymousPathsOf(task, mounts));
+  return ofNode || kept || containerIdOf(task.id).slice(0, 12);
 }
 
 export function containerRequest(
@@ -70,7 +77,9 @@ export function containerRequest(
   spec: ContainerSpec,
   info: RequestInput,
 ): ContainerRequest {
-  const hostname = hostnameOf(task, spec, info.context);
+  const hostname = hostnameOf(task, spec, info);
+  // A copy of a stack has the hostnames of its original.
+  const isAlias = hostname === task.keptHostname && task.copyId === '';
   const { defaults = builtInDefaults } = info;
   const access = accessWithDefaults(nodeAccessOf(task, spec), defaults);
   const runtime = runtimeOf(task.spec);
@@ -92,6 +101,7 @@ export function containerRequest(
     user: spec.user,
     groups: spec.groups,
     hostname,
+    ...(isAlias ? { idAlias: hostname } : {}),
     tty: spec.tty,
     openStdin: spec.openStdin,
     readOnlyRoot: spec.readOnly,

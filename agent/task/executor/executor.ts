@@ -34,7 +34,7 @@ import { stackOf } from '#model/access/roles';
 import { containerIdOf } from '#model/base/container-ids';
 import { taskIdLabel, taskName } from '#model/base/task-name';
 import { isRouted } from '#model/edge/routes';
-import { carriedOf, carriesFiles } from '#model/files/carried';
+import { carriesFiles } from '#model/files/carried';
 import { isBuilt } from '#model/images/built';
 import { removedLogMs } from '#model/logging/removed-log';
 import { hasPrimaryCheck } from '#model/probes/primary';
@@ -46,9 +46,8 @@ import { needsOwnUserns } from '#model/userns/mode';
 import { cannotBePrivate, serviceObstacle } from '#model/userns/obstacles';
 import { nodeBoundSources } from '#model/volumes/node-bound';
 import type { ContainerSpec, Listeners, PortConfig, Task } from '#proto/gen/swarm';
-import { MountType, TaskState } from '#proto/gen/swarm';
+import { TaskState } from '#proto/gen/swarm';
 import type { ContainerView } from '../next-step.ts';
-import { originOf } from '../origins.ts';
 import type { Survivor } from '../surviving-files.ts';
 import type {
   ContainerTaskExecutor,
@@ -57,7 +56,7 @@ import type {
   WatchOutcome,
 } from '../types.ts';
 import { Adoptions } from './adoptions.ts';
-import { checkCarried, filesOwnerOf, uncoveredVolumes, volumeUsesOf } from './carried-files.ts';
+import { checkCarried, filesOwnerOf, volumeUsesOf } from './carried-files.ts';
 import { followChecks, healthCheckOfTask } from './checks.ts';
 import { containerRequest } from './container-request.ts';
 import { viewOf } from './container-view.ts';
@@ -66,6 +65,7 @@ import { type ListeningDeps, untilListening } from './listening.ts';
 import { type OwnFilesDeps, writeOwnFiles } from './own-files.ts';
 import { hostPortRequests, portConfigs, shareHostPort } from './ports.ts';
 import { isSameRegistry, parseRegistryAuth } from './registry-auth.ts';
+import { mountInputOf, startWithMounts } from './task-mounts.ts';
 import { networkingOf } from './task-networking.ts';
 import { socketsOf, untilListeningAsBefore, untilUnused } from './upstream.ts';
 
@@ -179,16 +179,10 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       const found = inherited.image ?? (await this.#images.ensure(spec.image, auth, own));
       const admitted = await imageGate.admit(spec.image, found, { ...waiter, login: auth });
       const input = {
+        ...mountInputOf(task, spec, found, taskFiles.heirs),
         mounts: inherited.mounts,
-        imageVolumes: uncoveredVolumes(spec, found),
-        carriedVolumes: carriedOf(spec.labels).volumes.map(({ volume }) => volume),
-        taskId: task.id,
         context,
-        localVolumes: task.localVolumes,
-        originOf: (path: string) => originOf(task, path),
-        isIsolated: task.isIsolated,
         privateName: networking.firstId === undefined ? undefined : taskName(task),
-        copyId: task.copyId,
       };
       const findImage = async (reference: string): Promise<ImageInfo> => {
         const login = isSameRegistry(reference, spec.image) ? auth : undefined;
@@ -204,7 +198,7 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       this.#deps.network.attach(containerIdOf(task.id), networking),
     ]);
     const filesOwner = await filesOwnerOf(task, image, runtime.images);
-    const files = await writeOwnFiles(this.#deps, task, spec, attachment, filesOwner);
+    const files = await writeOwnFiles(this.#deps, task, spec, attachment, filesOwner, mounts);
     const base = containerRequest(task, spec, {
       image: image.name,
       imageDigest: image.targetDigest,
@@ -245,18 +239,17 @@ export class ContainerExecutor implements ContainerTaskExecutor {
     const { clock, network, runtime, taskFiles } = this.#deps;
     // A primary that starts again after a reboot may return as a replica.
     if (hasPrimaryCheck(task.spec)) this.#deps.onPrimaryCheck(task.id, false);
-    const created = needsOwnUserns(task) ? await runtime.containers.inspect(id) : undefined;
-    if (created !== undefined && created.request.firstId === undefined) {
+    const created = await runtime.containers.inspect(id);
+    if (needsOwnUserns(task) && created !== undefined && created.request.firstId === undefined) {
       const message = 'an older shoald has created the container without its own user namespace';
       throw new ShoalError('failed_precondition', message);
     }
     // After a restart of the node, the namespace and the files on the tmpfs are gone.
     const attachment = await network.attach(id, await this.#networkingOf(task));
-    const owner = carriesFiles(task.spec)
-      ? (await runtime.containers.inspect(id))?.request.filesOwner
-      : undefined;
+    const { mounts = [], filesOwner } = created?.request ?? {};
+    const owner = carriesFiles(task.spec) ? filesOwner : undefined;
     const isPrepared = this.#prepared.delete(id);
-    if (!isPrepared) await writeOwnFiles(this.#deps, task, specOf(task), attachment, owner);
+    if (!isPrepared) await writeOwnFiles(this.#deps, task, specOf(task), attachment, owner, mounts);
     // The task that this one replaces has ended by now, so its volumes show what it has written.
     const uses = owner && volumeUsesOf(task, specOf(task), owner, this.#deps.dependencies);
     if (uses !== undefined) await taskFiles.readyCarried(id, uses);
@@ -267,11 +260,9 @@ export class ContainerExecutor implements ContainerTaskExecutor {
       await within(clock, portWaitMsMax, abortable(released, signal));
     }
     await network.publish(id, taskName(task), hostPortRequests(task));
-    const hasVolumes = specOf(task).mounts.some(({ type }) => type === MountType.VOLUME);
     const start = (): Promise<{ pid: number }> =>
       this.#starts.run(() => runtime.containers.start(id), signal);
-    // A server that does not answer delays only the containers that need it.
-    const { pid } = await (hasVolumes ? taskFiles.startWithVolumes(id, start, signal) : start());
+    const { pid } = await startWithMounts(task, mounts, taskFiles, start, signal);
     network.started(id, pid);
     return { pid };
   }

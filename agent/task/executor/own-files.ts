@@ -36,6 +36,7 @@ export async function writeOwnFiles(
   spec: ContainerSpec,
   attachment: TaskAttachment,
   filesOwner: Owner | undefined,
+  mounts: readonly MountRequest[],
 ): Promise<MountRequest[]> {
   const context = templateContextOf(task, deps.describeNode());
   const { containerId } = attachment;
@@ -47,7 +48,7 @@ export async function writeOwnFiles(
   // servers.
   const render = attachment.networking.kind === 'own' ? renderResolvConf : renderHostResolvConf;
   const input = {
-    hostname: hostnameOf(task, spec, context),
+    hostname: hostnameOf(task, spec, { context, mounts }),
     address: hostnameAddressOf(attachment),
     hosts: [
       ...spec.hosts.map((entry) => expandTemplate(entry, context)),

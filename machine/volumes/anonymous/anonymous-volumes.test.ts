@@ -8,10 +8,10 @@ import { systemDisk } from '#lib/disk/system-disk';
 import { MemoryDisk } from '#lib/disk/testing/memory-disk';
 import { nullLogger } from '#lib/log';
 import { FakeClock } from '#lib/testing/fake-clock';
-import { discardedKeptMs } from '#model/volumes/anonymous';
+import { anonymousVolumeName, discardedKeptMs } from '#model/volumes/anonymous';
 import type { ContainerInfo } from '../../runtime/types.ts';
 import { LocalVolumes, type Volume } from '../volumes.ts';
-import { anonymousVolumeName, isDiscarded } from './anonymous-volumes.ts';
+import { isDiscarded } from './anonymous-volumes.ts';
 import { CopyExpiry } from './expiry.ts';
 import { copiesPerReplicaMax } from './retention.ts';
 
@@ -32,7 +32,12 @@ function open(directory: string, disk: Disk, clock = new FakeClock()): LocalVolu
 
 function volumeOf(volumes: LocalVolumes, ownerTaskId: string): Promise<Volume> {
   const name = anonymousVolumeName(ownerTaskId, origin.path);
-  return volumes.provide({ ...plain, name, ownerTaskId, origin: { ...origin, imageFiles: 0 } });
+  return volumes.provide({
+    ...plain,
+    name,
+    ownerTaskId,
+    origin: { ...origin, taskId: ownerTaskId, imageFiles: 0 },
+  });
 }
 
 /** A volume on a real disk, with one file from the image. */
@@ -82,11 +87,12 @@ function inMemory(t: TestContext) {
   expiry.start();
   t.after(() => expiry.stop());
   /** Runs a task that writes a file, and removes it. Returns the name of its volume. */
-  const run = async (taskId: string, forMs = 1_000): Promise<string> => {
+  const run = async (taskId: string, forMs = 1_000, isReleased = true): Promise<string> => {
     const { name, mountpoint } = await volumeOf(volumes, taskId);
     memory.place(`${mountpoint}/rows`, taskId);
     await clock.advanceAsync(forMs);
     await volumes.removeOwnedBy(taskId);
+    if (isReleased) await volumes.anonymous.release(name, taskId);
     return name;
   };
   const names = async (): Promise<string[]> => (await volumes.list()).map(({ name }) => name);
@@ -104,6 +110,28 @@ test('anonymous volume: its task is removed → set aside if written, until its 
   assert.equal((await volumes.find(name))?.origin?.sizeBytes, 'writer'.length);
   await clock.advanceAsync(240_000);
   assert.deepEqual(await names(), []);
+});
+
+test('anonymous volume: its replica may return → its days begin when the leader releases it', async (t) => {
+  const { clock, volumes, run, names } = inMemory(t);
+  const name = await run('writer', 1_000, false);
+  await volumes.anonymous.release(name, 'an earlier task');
+  await clock.advanceAsync(discardedKeptMs + 120_000);
+  await volumes.anonymous.release(name, 'writer');
+  await clock.advanceAsync(discardedKeptMs - 120_000);
+  assert.deepEqual(await names(), [name]);
+  await clock.advanceAsync(240_000);
+  assert.deepEqual(await names(), []);
+});
+
+test('anonymous volume: a user has mounted the copy → the replica gets it, and never removes it', async (t) => {
+  const { volumes, run } = inMemory(t);
+  const name = await run('first');
+  await volumes.provide({ ...plain, name, ownerTaskId: '' });
+  await volumes.anonymous.passOn(name, { ...origin, taskId: 'heir' });
+  await volumes.removeOwnedBy('heir');
+  const volume = await volumes.find(name);
+  assert.deepEqual([volume?.ownerTaskId, isDiscarded(volume)], ['', false]);
 });
 
 test('anonymous volume: a crash loop → a few copies stay, with that of the long run', async (t) => {

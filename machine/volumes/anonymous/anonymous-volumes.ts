@@ -1,16 +1,12 @@
 /**
- * Tells whether a task has written files to an anonymous volume, and sets such a volume aside after
- * the task's end. The copy keeps its name, because the ended container still mounts it.
+ * Tells whether a task has written files to an anonymous volume, sets such a volume aside after the
+ * task's end, and gives it to the task that restarts the replica. It keeps its name throughout.
  */
-import { createHash } from 'node:crypto';
+import { definedFields } from '#lib/objects';
+import { anonymousVolumeName } from '#model/volumes/anonymous';
 import { anonymousLabel } from '#model/volumes/report';
 import { asideOf, type Origin, recordOf, type Volume, type VolumeRecord } from '../records.ts';
 import type { ShelfDeps } from '../work/shelf.ts';
-
-/** Derived from the task, so that preparing it twice creates one volume. */
-export function anonymousVolumeName(taskId: string, target: string): string {
-  return createHash('sha256').update(`${taskId} ${target}`).digest('hex');
-}
 
 export function isDiscarded(volume: Volume | undefined): boolean {
   return volume !== undefined && asideOf(volume)?.kind === 'discarded';
@@ -27,7 +23,7 @@ export class AnonymousVolumes {
     this.#deps = deps;
   }
 
-  /** Calls `listener` after a volume was set aside, until the result is called. */
+  /** Calls `listener` after a volume was set aside or released, until the result is called. */
   watch(listener: () => void): () => void {
     this.#watchers.add(listener);
     return () => this.#watchers.delete(listener);
@@ -36,7 +32,7 @@ export class AnonymousVolumes {
   /** Call when the volume has got the image's content, before its container runs. */
   async noteFilled({ name, origin, mountpoint, options }: Volume): Promise<void> {
     const { disk } = this.#deps;
-    if (origin === undefined || Object.keys(options).length > 0) return;
+    if (origin === undefined || origin.isInherited || Object.keys(options).length > 0) return;
     if (!(await disk.hasEntries(mountpoint))) return;
     let imageFiles = 0;
     await disk.visitFiles(mountpoint, ({ sizeBytes }): undefined => {
@@ -60,15 +56,34 @@ export class AnonymousVolumes {
     });
   }
 
-  /** Those of the task's `paths` that have written files. Rejects if one cannot be read. */
+  /**
+   * Gives the volume to the task of `heir`, if it exists. One that a user has made ordinary stays so.
+   * The caller must know that no container of an earlier task runs with it.
+   */
+  passOn(name: string, heir: Origin): Promise<void> {
+    const { records, exclusively, onChange } = this.#deps;
+    return exclusively(name, async () => {
+      const volume = await records.find(name);
+      if (volume === undefined || volume.damage !== undefined) return;
+      const wasAside = isDiscarded(volume);
+      if (!wasAside && volume.ownerTaskId === heir.taskId) return;
+      const ownerTaskId = wasAside || volume.ownerTaskId !== '' ? heir.taskId : '';
+      const counted = definedFields({ imageFiles: volume.origin?.imageFiles });
+      const origin = { ...heir, ...counted, isInherited: true };
+      await records.write(name, { ...recordOf(volume), ownerTaskId, origin, aside: undefined });
+      if (wasAside) onChange();
+    });
+  }
+
+  /** Those of the `paths` that have written files. Rejects if one cannot be read. */
   async writtenPaths(
-    taskId: string,
+    firstTaskId: string,
     paths: readonly string[],
     signal?: AbortSignal,
   ): Promise<string[]> {
     const written: string[] = [];
     for (const path of paths) {
-      const volume = await this.#deps.records.find(anonymousVolumeName(taskId, path));
+      const volume = await this.#deps.records.find(anonymousVolumeName(firstTaskId, path));
       if (volume !== undefined && (await this.#isWritten(volume, signal))) written.push(path);
     }
     return written;
@@ -97,23 +112,42 @@ export class AnonymousVolumes {
     return isWritten;
   }
 
-  /** Sets the volume of a replica's task aside if it has written files. Returns whether it is kept. */
-  async setAside(name: string): Promise<boolean> {
-    const { clock, records, exclusively, onChange } = this.#deps;
+  /**
+   * Sets the volume of an ended task aside if it has written files, and no later task has got it.
+   * Returns whether it stays.
+   */
+  async setAside(name: string, taskId: string): Promise<boolean> {
+    const { clock, records, exclusively } = this.#deps;
     const found = await records.find(name);
-    if (found?.ownerTaskId === '') return true;
+    if (found !== undefined && found.ownerTaskId !== taskId) return true;
     if (found?.origin === undefined) return false;
     // What cannot be read may be data.
     if (!(await this.#isWritten(found).catch(() => true))) return false;
     return exclusively(name, async () => {
       const volume = await records.find(name);
-      if (!volume?.ownerTaskId) return volume !== undefined;
-      const aside = { kind: 'discarded', name, formerName: name, atMs: clock.now() } as const;
-      await records.write(name, { ...withoutOwner(volume), aside });
-      onChange();
-      for (const listener of this.#watchers) listener();
+      if (volume?.ownerTaskId !== taskId) return volume !== undefined;
+      const atMs = clock.now();
+      const aside = { kind: 'discarded', name, formerName: name, atMs, isKept: true } as const;
+      await this.#writeCopy(name, { ...withoutOwner(volume), aside });
       return true;
     });
+  }
+
+  /** Lets the copy that the task has left expire. Its days count from now. */
+  release(name: string, taskId: string): Promise<void> {
+    const { clock, records, exclusively } = this.#deps;
+    return exclusively(name, async () => {
+      const copy = await records.find(name);
+      if (copy?.aside?.isKept !== true || copy.origin?.taskId !== taskId) return;
+      const aside = { ...copy.aside, isKept: false, atMs: clock.now() };
+      await this.#writeCopy(name, { ...recordOf(copy), aside });
+    });
+  }
+
+  async #writeCopy(name: string, record: VolumeRecord): Promise<void> {
+    await this.#deps.records.write(name, record);
+    this.#deps.onChange();
+    for (const listener of this.#watchers) listener();
   }
 
   /** The managers name the largest copy of a service first. */

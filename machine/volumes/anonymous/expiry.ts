@@ -29,6 +29,7 @@ export interface CopyExpiryDeps {
 }
 
 interface Measured {
+  readonly setAsideMs: number;
   readonly bytes: number;
   /** On the monotonic clock. */
   readonly expiresAtMs: number;
@@ -36,7 +37,7 @@ interface Measured {
 
 export class CopyExpiry extends ReconcileLoop {
   readonly #deps: CopyExpiryDeps;
-  /** By name. Nothing writes to a copy, so it is measured once. */
+  /** By name. Nothing writes to a copy, so it is measured once each time that it is set aside. */
   #measured = new Map<string, Measured>();
 
   constructor(deps: CopyExpiryDeps) {
@@ -80,7 +81,9 @@ export class CopyExpiry extends ReconcileLoop {
   async #copyOf(volume: Volume, signal: AbortSignal): Promise<Copy> {
     const { name, origin, aside, createdAt } = volume;
     const setAsideMs = aside?.atMs ?? 0;
-    const measured = this.#measured.get(name) ?? (await this.#measure(volume, setAsideMs, signal));
+    const known = this.#measured.get(name);
+    const measured =
+      known?.setAsideMs === setAsideMs ? known : await this.#measure(volume, setAsideMs, signal);
     this.#measured.set(name, measured);
     return {
       ...{ name, setAsideMs, bytes: measured.bytes },
@@ -88,6 +91,7 @@ export class CopyExpiry extends ReconcileLoop {
       usedMs: setAsideMs - Date.parse(createdAt) || 0,
       isExpired: this.#deps.clock.monotonic() >= measured.expiresAtMs,
       isCovered: origin?.isCovered === true,
+      isKept: aside?.isKept === true,
     };
   }
 
@@ -95,7 +99,8 @@ export class CopyExpiry extends ReconcileLoop {
     const { clock } = this.#deps;
     const bytes = volume.origin?.sizeBytes ?? (await this.#sizeOf(volume, signal));
     const leftMs = Math.min(discardedKeptMs, atMs + discardedKeptMs - clock.now());
-    return { bytes, expiresAtMs: clock.monotonic() + Math.max(keptAfterStartMsMin, leftMs) };
+    const expiresAtMs = clock.monotonic() + Math.max(keptAfterStartMsMin, leftMs);
+    return { setAsideMs: atMs, bytes, expiresAtMs };
   }
 
   async #sizeOf({ name, mountpoint }: Volume, signal: AbortSignal): Promise<number> {

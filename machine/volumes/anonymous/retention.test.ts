@@ -16,7 +16,7 @@ const shareBytes = disk.sizeBytes * diskShareMax;
 
 function copy(name: string, fields: Partial<Copy> = {}): Copy {
   const plain = { replica: 'db.1', setAsideMs: 0, usedMs: 1, bytes: 1 };
-  return { name, ...plain, isExpired: false, isCovered: false, ...fields };
+  return { name, ...plain, isExpired: false, isCovered: false, isKept: false, ...fields };
 }
 
 function keptOf(copies: readonly Copy[], space = disk): Copy[] {
@@ -71,4 +71,10 @@ test('copies: any → those that stay are within all limits, and a second round 
   };
   const copies = fc.array(any, { maxLength: 300, size: 'max' });
   await fc.assert(fc.property(copies, fc.boolean(), isBounded), { seed: 1, numRuns: runs(200) });
+});
+
+test('copies: kept for their replica → the newest has no limit of age or size', () => {
+  const kept = { isKept: true, isExpired: true, bytes: 3 * shareBytes };
+  const copies = [copy('new', { ...kept, setAsideMs: 2 }), copy('old', { ...kept, setAsideMs: 1 })];
+  assert.deepEqual(namesOf(keptOf(copies, fullDisk)), ['new']);
 });

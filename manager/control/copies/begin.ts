@@ -173,7 +173,10 @@ function writesOf(
         stored: undefined,
         rights: undefined,
       });
-      tx.create('service', { ...newService(deps, tx, id, admitted), copyId, awaitsData: true });
+      // The restored files may be named after the hostnames of the original.
+      const { hostnameSeed } = source;
+      const service = { ...newService(deps, tx, id, admitted), hostnameSeed };
+      tx.create('service', { ...service, copyId, awaitsData: true });
     }),
     (tx, copy) => stackCopies.put(tx, stack, beginRestores(deps, tx, copy)),
   ];

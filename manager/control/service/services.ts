@@ -7,6 +7,7 @@ import { newId } from '#lib/ids';
 import type { Random } from '#lib/random';
 import { randomName } from '#lib/text/random-name';
 import { recordRemoval } from '#manager/state/history/deployments';
+import { olderManagers } from '#model/checks/levels/managers';
 import { validateServiceSpec } from '#model/checks/service';
 import { withAutoscaling } from '#model/scaling/replicas';
 import { newJobStatus } from '#model/schedule/status';
@@ -106,11 +107,14 @@ export function newService(
   // The first spec has version 0, so each update has a higher one.
   const specVersion = { index: 0 };
   const jobStatus = newJobStatus(spec, clock.now());
+  // An older leader would drop the seed, and so change the hostnames.
+  const keepsHostnames = olderManagers(tx, 'keptHostnames').length === 0;
   return Service.create({
     id,
     specVersion,
     jobStatus,
     creator: tx.actor,
+    hostnameSeed: keepsHostnames ? (spec.annotations?.name.toLowerCase() ?? '') : '',
     ...withAutoscaling(spec),
   });
 }

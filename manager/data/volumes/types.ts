@@ -17,6 +17,7 @@ export type VolumeAgent = Pick<
   | 'setAsideVolume'
   | 'removeMovedCopy'
   | 'removeStackCopy'
+  | 'releaseCopy'
   | 'captureVolumes'
   | 'uploadVolume'
   | 'downloadVolume'

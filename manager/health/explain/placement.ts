@@ -9,7 +9,7 @@ import { SwarmFacts } from '#manager/tasks/scheduler/swarm-facts';
 import { awaitedVolume } from '#manager/tasks/scheduler/volumes/volume-plan';
 import { allowedIn, neededBy, policyObjection } from '#model/host-access/policy';
 import { occupies } from '#model/node/occupancy';
-import { isBlockedByOldTask } from '#model/reasons/task';
+import { isBlockedByOldTask, reasonOf } from '#model/reasons/task';
 import { openRelease } from '#model/release/release';
 import { type Node, Task } from '#proto/gen/swarm';
 import { conditionsOf, stopFirstHint } from './conditions.ts';
@@ -29,13 +29,18 @@ export interface Explained {
 export async function explainPending(scope: Scope, pending: readonly Task[]): Promise<Explained[]> {
   const groups = Map.groupBy(
     pending,
-    (task) => `${revisionOf(task)} ${awaitedVolume(task)?.reason ?? ''}`,
+    (task) => `${revisionOf(task)} ${awaitedVolume(task)?.reason ?? nodeWaitOf(task)}`,
   );
   const nodes = await loadNodes(scope, pending);
   return [...groups.values()].map((tasks) => ({
     tasks,
     diagnosis: withOrderHint(scope, tasks, explainGroup(scope, tasks, nodes)),
   }));
+}
+
+/** Empty unless the task waits a while for the node with its anonymous volumes. */
+function nodeWaitOf(task: Task): string {
+  return reasonOf(task)?.code === 'node-awaited' ? (task.status?.err ?? '') : '';
 }
 
 /** Adds the remedy for tasks that wait for the resources of those that they replace. */
@@ -91,6 +96,8 @@ function explainGroup(
     const infos = [...ids].flatMap((id) => nodes.get(id) ?? []);
     return judgeNodes(scope, conditionsOf(scope, task), infos);
   };
+  const wait = nodeWaitOf(task);
+  if (wait !== '') return { kind: 'starting', needsAction: false, reason: wait };
   const volume = awaitedVolume(task);
   if (volume !== undefined) return explainVolume(scope, task, volume, judge);
   const isBound = task.nodeId !== '';

@@ -9,7 +9,7 @@ import { timestampOfMs } from '#model/base/time';
 import { ownLevel } from '#model/levels/table';
 import { openProblems } from '#model/problems/open';
 import { acceptedDiscards, termsOf } from '#model/updates/discard-consent';
-import { discardedKeptMs } from '#model/volumes/anonymous';
+import { anonymousVolumeName, discardedKeptMs } from '#model/volumes/anonymous';
 import {
   AcceptedDiscard,
   BackupOmissionKind,
@@ -88,6 +88,28 @@ test('files set aside: one problem names the oldest copy, until a user agrees to
   await accept(cluster);
   await pass(cluster, 45);
   assert.deepEqual(list(), []);
+});
+
+test('files set aside: the replica is scaled to 0 → not listed until an update takes them from it', async (t) => {
+  const [cluster, { list }] = await started(t);
+  await cluster.createService('db', { replicas: 1, image: 'a' });
+  await pass(cluster, 5);
+  const nodeId = await reportFiles(cluster, [path]);
+  const taskId = must(cluster.running('db')[0], 'a task runs').id;
+  const described = { hostname: nodeId, level: ownLevel };
+  await changeNode(cluster.store, nodeId, { description: NodeDescription.create(described) });
+  await cluster.updateService('db', { replicas: 0, image: 'a' });
+  await pass(cluster, 5);
+  const origin = { serviceName: 'db', serviceId: 'db', slot: 1, path, taskId, isKept: true };
+  const name = anonymousVolumeName(taskId, path);
+  const volumes = [NodeVolume.create({ name, discarded: DiscardedVolume.create(origin) })];
+  const description = NodeDescription.create({ ...described, volumes });
+  await changeNode(cluster.store, nodeId, { description });
+  await pass(cluster, 5);
+  assert.deepEqual(list(), []);
+  await cluster.updateService('db', { replicas: 0, image: 'b' });
+  await pass(cluster, 15);
+  assert.deepEqual(list(), ['warning files-set-aside db:/srv/data']);
 });
 
 test('files set aside: a mount has ended the consent → only the copies of later tasks are listed', async (t) => {

@@ -1,9 +1,12 @@
 /** Lists the files in anonymous volumes that no user has agreed to lose. Pure. */
+
 import { humanSize } from '#lib/text/human';
 import { timeText } from '#manager/data/backups/snapshots';
 import { hint, type Scope } from '#manager/health/explain/finding';
+import { awaitedFirstTaskIds, isAwaited } from '#manager/state/places/inheritance';
 import type { ReadTx } from '#manager/state/store/types';
 import { fateOf, isReplaced } from '#manager/traffic/network-tables/lost-tasks';
+import { compareCreation } from '#model/base/creation-order';
 import { isTerminal, observedState } from '#model/base/task-state';
 import { msOfTimestamp } from '#model/base/time';
 import { runsShoald } from '#model/levels/nodes';
@@ -15,6 +18,7 @@ import {
   coveringMount,
   discardedKeptMs,
   filesMatter,
+  firstTaskIdOf,
   mountAt,
   writtenPathsIn,
 } from '#model/volumes/anonymous';
@@ -43,7 +47,7 @@ export function judgeCoveredVolumes({ view, service }: Scope): Symptom[] {
       severity: WARNING,
       cause:
         `has ${dataText(mount)} at ${mount.target}, but writes its files in ${path} to an ` +
-        'anonymous volume of its image. Each new task starts without them',
+        'anonymous volume of its image. Each update starts without them',
       hints: [hint(remedy)],
     });
   });
@@ -58,10 +62,12 @@ interface Copy extends DiscardedVolume {
 }
 
 /** An ended container may hold a copy beyond its time, which is no reason to list it. */
-function reportedCopies(node: Node, nowMs: number): Copy[] {
-  return (node.description?.volumes ?? []).flatMap(({ name, discarded }) => {
-    if (discarded === undefined) return [];
-    const atMs = msOfTimestamp(discarded.setAsideAt);
+function reportedCopies(view: ReadTx, node: Node, nowMs: number): Copy[] {
+  return (node.description?.volumes ?? []).flatMap((volume) => {
+    const { name, discarded } = volume;
+    if (discarded === undefined || isAwaited(view, node, volume)) return [];
+    // The days of a copy begin when the leader releases it, which it is about to do.
+    const atMs = discarded.isKept ? nowMs : msOfTimestamp(discarded.setAsideAt);
     const isKept = discarded.isCovered || nowMs < atMs + discardedKeptMs;
     return isKept ? { ...discarded, name, hostname: hostnameOf(node), atMs } : [];
   });
@@ -75,7 +81,12 @@ function isLeavingFiles(view: ReadTx, node: Node, task: Task, nowMs: number): bo
   if (!task.status?.container?.writtenPaths.length || isOneOff(task)) return false;
   const reportedMs = msOfTimestamp(task.status.appliedAt);
   if (isTerminal(observedState(task)) && Math.abs(nowMs - reportedMs) > reportMsMax) return false;
-  return fateOf(view, task) !== 'awaited' && (isDown(node) || isReplaced(view, task));
+  if (fateOf(view, task) === 'awaited' || !(isDown(node) || isReplaced(view, task))) return false;
+  const firstTaskId = firstTaskIdOf(task);
+  const isHeir = (other: Task): boolean =>
+    firstTaskIdOf(other) === firstTaskId && compareCreation(task, other) < 0;
+  if (view.task.where('node', node.id).some(isHeir)) return false;
+  return !awaitedFirstTaskIds(view, task).includes(firstTaskId);
 }
 
 /** The files that the node has yet to set aside, as the statuses of its tasks show them. */
@@ -97,7 +108,7 @@ function comingCopies(view: ReadTx, node: Node, nowMs: number): Copy[] {
 function copiesOn(view: ReadTx, node: Node, nowMs: number): Copy[] {
   const isIn = (copies: readonly Copy[], { taskId, path }: Copy): boolean =>
     copies.some((one) => one.taskId === taskId && one.path === path);
-  const reported = reportedCopies(node, nowMs);
+  const reported = reportedCopies(view, node, nowMs);
   const measured = reported.filter(({ sizeBytes }) => sizeBytes > 0);
   const coming = comingCopies(view, node, nowMs).filter((copy) => !isIn(measured, copy));
   return [...coming, ...reported.filter((copy) => !isIn(coming, copy))];

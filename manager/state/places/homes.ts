@@ -36,6 +36,9 @@ export interface Holder {
   isWanted(): boolean;
 }
 
+/** Whether the pending task has waited for less than `limitMs`. */
+export type MayWait = (task: Task, limitMs: number) => boolean;
+
 export interface Homes {
   /** The current spec of the task's service. */
   specOf(task: Task): ServiceSpec | undefined;
@@ -57,6 +60,8 @@ export interface Homes {
   isInterrupted(task: Task): boolean;
   /** Absent if there are no operations to consider. */
   readonly blocked?: BlockedVolumes;
+  /** Absent in a forecast, which shows the end of all waits. */
+  readonly mayWait?: MayWait | undefined;
   /** Says how to restore a volume of a lost node; undefined if it has no backup. */
   readonly recoveryAdvice?: (nodeId: string, name: string) => string | undefined;
 }

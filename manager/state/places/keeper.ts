@@ -28,6 +28,7 @@ import { unapprovedVolumes } from './approval.ts';
 import { claim, lateReset } from './claim.ts';
 import { folderKeyOf, recordFolders, renewFolders, replicaFolders } from './folders.ts';
 import { Heirs, inherit } from './heirs.ts';
+import { surplusRestingIds } from './inheritance.ts';
 import { mayHaveData, type NodeLookup } from './places.ts';
 import {
   allRecords,
@@ -119,7 +120,7 @@ export class VolumeKeeper implements Planner {
     for (const task of view.task.all()) this.#noteTask(task);
     for (const { id } of view.service.all())
       if (acceptedDiscards.get(view, id)) this.#withConsents.add(id);
-    this.#surplus = surplusResources(view);
+    this.#surplus = [...surplusResources(view), ...surplusRestingIds(view)];
   }
 
   get hasWork(): boolean {

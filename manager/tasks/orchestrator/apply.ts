@@ -4,11 +4,12 @@
  * `manager/tasks/allocator/allocator.ts`.
  */
 import { recordChange } from '#manager/state/history/revisions';
+import { noteResting, withInheritance } from '#manager/state/places/inheritance';
 import type { WriteTx } from '#manager/state/store/types';
-import { observedState } from '#model/base/task-state';
+import { isActive, observedState } from '#model/base/task-state';
 import { msOfTimestamp } from '#model/base/time';
 import { statusFor } from '#model/reasons/task';
-import { ServiceRevisionCause, TaskState } from '#proto/gen/swarm';
+import { ServiceRevisionCause, type Task, TaskState } from '#proto/gen/swarm';
 import type { Change, ServicePatch, Step } from './plan.ts';
 import { hasEnded, isOutOfReach } from './task.ts';
 import { withUnaskedLosses } from './unasked-losses.ts';
@@ -16,8 +17,15 @@ import { withUnaskedLosses } from './unasked-losses.ts';
 /** Writes the step. Returns false and writes nothing if an object that it relies on has changed. */
 export function applyStep(tx: WriteTx, serviceId: string, step: Step): boolean {
   if (!step.every((change) => stillFits(tx, serviceId, change))) return false;
-  for (const change of step) applyChange(tx, serviceId, change);
+  const retired = step.flatMap((change) => retiredBy(tx, change) ?? []);
+  for (const change of step) applyChange(tx, serviceId, change, retired);
+  noteResting(tx, retired);
   return true;
+}
+
+function retiredBy(tx: WriteTx, change: Change): Task | undefined {
+  if (change.kind !== 'set-desired' || isActive(change.desired)) return undefined;
+  return isActive(change.task.desiredState) ? tx.task.get(change.task.id) : undefined;
 }
 
 function stillFits(tx: WriteTx, serviceId: string, change: Change): boolean {
@@ -46,10 +54,15 @@ function stillFits(tx: WriteTx, serviceId: string, change: Change): boolean {
   }
 }
 
-function applyChange(tx: WriteTx, serviceId: string, change: Change): void {
+function applyChange(
+  tx: WriteTx,
+  serviceId: string,
+  change: Change,
+  retired: readonly Task[],
+): void {
   switch (change.kind) {
     case 'create-task':
-      tx.create('task', change.task);
+      tx.create('task', withInheritance(tx, change.task, retired));
       return;
     case 'set-desired': {
       const stored = tx.task.get(change.task.id);

@@ -22,6 +22,7 @@ import { planReplacements } from './replacements.ts';
 import { makePicker } from './spread.ts';
 import { planByDataFolder, planByFolder } from './volumes/folder-plan.ts';
 import { waitForFormerNode } from './volumes/global-wait.ts';
+import { planHeir } from './volumes/heir-plan.ts';
 import { keepsRoom, withKeptRoom } from './volumes/kept-room.ts';
 import { planNear } from './volumes/near.ts';
 import type { RemovedWriters } from './volumes/removed-writers.ts';
@@ -94,7 +95,9 @@ function planGroup(
   const planFree = (tasks: readonly Task[]): Decision[] => {
     // After a takeover, Docker has written last.
     const { decisions, left } = planByFormerNodes(tasks, formerNodes, pipeline, nodes);
-    const tied = decideSome(hasData ? byData : undefined, left);
+    const byTies = (task: Task): Decision | undefined =>
+      (hasData ? byData(task) : undefined) ?? planHeir(task, input);
+    const tied = decideSome(byTies, left);
     return [...decisions, ...tied.decisions, ...planAnywhere(tied.left, group, pipeline, nodes)];
   };
   const plan = (tasks: readonly Task[]): Decision[] => {
@@ -170,8 +173,10 @@ export function planSchedule(
   const parts = Map.groupBy([...pending], (task) => keepsRoom(task, homes));
   const [interrupted = [], others = []] = [parts.get(true), parts.get(false)];
   const planOthers = (): Decision[] => {
-    const heirs = plan(others.filter(inheritsRoom));
-    const rest = plan(others.filter((task) => !inheritsRoom(task)));
+    // Other tasks would take the room on the only node that suits these.
+    const isFirst = (task: Task): boolean => inheritsRoom(task) || task.inheritance !== undefined;
+    const heirs = plan(others.filter(isFirst));
+    const rest = plan(others.filter((task) => !isFirst(task)));
     return notePredecessors([...heirs, ...rest], nodes, homes);
   };
   return [...plan(interrupted), ...withKeptRoom(interrupted, nodes, homes, planOthers)];

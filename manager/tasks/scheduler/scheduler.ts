@@ -11,7 +11,7 @@ import type { Logger } from '#lib/log';
 import { probes } from '#lib/metrics/probes';
 import { usernsLackOf } from '#manager/model/userns-nodes';
 import { LeaderLoop, type Planner } from '#manager/state/loop/leader-loop';
-import { mayStay, readHomes } from '#manager/state/places/homes';
+import { type MayWait, mayStay, readHomes } from '#manager/state/places/homes';
 import { VolumeKeeper } from '#manager/state/places/keeper';
 import { claimVolumes } from '#manager/state/places/records';
 import type { Commit, ReadTx, Store, WriteTx } from '#manager/state/store/types';
@@ -22,6 +22,7 @@ import { allowedIn, neededBy, policyObjection } from '#model/host-access/policy'
 import { occupies } from '#model/node/occupancy';
 import { statusFor } from '#model/reasons/task';
 import { isRehearsal } from '#model/rebuild/record';
+import { replicaHostname } from '#model/volumes/hostnames';
 import { getsOwnUserns } from '#model/userns/mode';
 import { BlockedVolumes } from '#model/volumes/blocked';
 import {
@@ -41,6 +42,7 @@ import { NodeInfo } from './node-info.ts';
 import { readOutgoing } from './outgoing.ts';
 import { planSchedule } from './plan.ts';
 import { Portions } from './portions.ts';
+import { HeirWaits } from './volumes/heir-plan.ts';
 import { readRecoveryAdvice } from './volumes/recovery.ts';
 import { readRemovedWriters } from './volumes/removed-writers.ts';
 
@@ -59,12 +61,13 @@ export function decide(
   mirror: Mirror,
   tasks: Iterable<Task>,
   now: number,
+  mayWait?: MayWait,
 ): Decision[] {
   return planSchedule(
     tasks,
     mirror.nodes,
     now,
-    { ...readHomes(view), recoveryAdvice: readRecoveryAdvice(view) },
+    { ...readHomes(view), recoveryAdvice: readRecoveryAdvice(view), mayWait },
     allowedIn(view),
     readFormerNodes(view),
     readOutgoing(view),
@@ -79,6 +82,7 @@ export class Scheduler implements Planner {
   /** Undefined before the first round and after a failed one. */
   #mirror: Mirror | undefined;
   #portions = new Portions();
+  readonly #waits = new HeirWaits();
   #steps: readonly Step[] = [];
   /** Index of the first step that is not written yet. */
   #next = 0;
@@ -113,9 +117,11 @@ export class Scheduler implements Planner {
     this.#mirror = mirror;
     const endTiming = probes.schedulerRound.start(this.#deps.clock);
     const continues = this.#portions.isAmidPass;
+    const nowMs = this.#deps.clock.monotonic();
+    if (this.#waits.check(nowMs, mirror.pending)) mirror.hasWork = true;
     const decisions =
       (mirror.hasWork && mirror.pending.size > 0) || continues
-        ? decide(view, mirror, this.#portions.take(mirror.pending), this.#deps.clock.monotonic())
+        ? decide(view, mirror, this.#portions.take(mirror.pending), nowMs, this.#waits.at(nowMs))
         : [];
     if (decisions.length > 0) endTiming?.({});
     // A change during a pass needs another one, for the tasks that have had their turn.
@@ -133,7 +139,9 @@ export class Scheduler implements Planner {
   }
 
   get dueAtMs(): number {
-    return this.#portions.isAmidPass || this.#mirror?.hasWork === true ? 0 : Infinity;
+    if (this.#portions.isAmidPass || this.#mirror?.hasWork === true) return 0;
+    const { clock } = this.#deps;
+    return clock.now() + this.#waits.dueAtMs - clock.monotonic();
   }
 
   fill(tx: WriteTx, changesMax: number): void {
@@ -187,6 +195,7 @@ export class Scheduler implements Planner {
       assignedGenericResources: step.generic,
       hostAccessAllowed: grantHostAccess(tx, task),
       hasOwnUserns: grantUserns(tx, task, node),
+      keptHostname: replicaHostname(tx.service.get(task.serviceId), task, node.id),
       isIsolated: task.copyId !== '' || isRehearsal(tx),
       localVolumes: claimVolumes(tx, task, node),
       status: this.#status(task, {

@@ -35,6 +35,7 @@ import { isPassedOver, primaryIdOf } from '#model/probes/primary';
 import { isRehearsal } from '#model/rebuild/record';
 import { isCanary, isStandby, openRelease, tableReleaseOf } from '#model/release/release';
 import { specInForce } from '#model/service/depends-on';
+import { keptHostnameOf } from '#model/volumes/hostnames';
 import { expandNames, templateContextOf } from '#model/templates/expand';
 import {
   EndpointRole,
@@ -156,7 +157,8 @@ function namesOf(task: Task, node: Node, network: Network): string[] {
 
 /** Empty if the task has no hostname or an invalid one. */
 function hostnameOf(task: Task, { description }: Node): string {
-  const texts = [task.spec?.container?.hostname ?? ''];
+  const kept = keptHostnameOf(task, task.status?.container?.anonymousPaths ?? []);
+  const texts = [task.spec?.container?.hostname || kept];
   const context = templateContextOf(task, description);
   const [hostname = ''] = unlessInvalid(() => expandNames(texts, context)) ?? [];
   return Buffer.byteLength(hostname) > hostnameBytesMax ? '' : hostname;

@@ -50,6 +50,13 @@ describe('network tables: names', () => {
       });
       await settle();
       assert.deepEqual(names(), ['web.1.t1', 'c0ffee000000']);
+      await bench.store.update((tx) => {
+        const withData = { ...status, container: { ...container, anonymousPaths: ['/data'] } };
+        const task = must(tx.task.get('t1'), 'created by the test');
+        tx.update('task', { ...task, status: withData, keptHostname: 'abc123abc123' });
+      });
+      await setHostname('');
+      assert.deepEqual(names(), ['web.1.t1', 'c0ffee000000', 'abc123abc123']);
     });
   });
 

@@ -4,6 +4,7 @@ import type { Service } from '#proto/gen/swarm';
 import type { ClusterView } from '../../alerts/records.ts';
 import type { Feature } from '../../levels/table.ts';
 import type { NodeView } from '../../node/conditions.ts';
+import { mountsData } from '../../volumes/hostnames.ts';
 import type { ResourceView } from '../../stored/stored-kind.ts';
 
 export type SwarmView = ClusterView &
@@ -13,7 +14,11 @@ export type SwarmView = ClusterView &
 /** What the swarm does with the feature, or false if it does not use it. */
 type Obstacle = (view: SwarmView) => string | false;
 
-export const obstacles: Partial<Record<Feature, Obstacle>> = {};
+export const obstacles: Partial<Record<Feature, Obstacle>> = {
+  keptHostnames: (view) =>
+    view.service.all().some(({ hostnameSeed, spec }) => hostnameSeed && mountsData(spec?.task)) &&
+    'replicas with data keep their hostnames',
+};
 
 /** Completes "cannot become a manager" if the node lacks a feature that the swarm uses now. */
 export function obstacleFor(

@@ -7,7 +7,8 @@ import { waitFor } from '../support/wait.ts';
 import { deadlineMs, lab, outside } from './lab.ts';
 
 const image = 'queue:1';
-const onW1 = '--constraint node.hostname==w1 --stop-grace-period 0s --update-monitor 100ms';
+const onW1 =
+  '--constraint node.hostname==w1 --stop-grace-period 0s --update-monitor 100ms --restart-delay 0s';
 
 async function inTask(script: string): Promise<string> {
   const id = await waitFor('one task runs', deadlineMs, async () => {
@@ -62,7 +63,7 @@ export function anonymousVolumeTests(): void {
     );
   });
 
-  test('updates of a task that writes to its VOLUME → one question, and the files are set aside', async () => {
+  test('a task writes to its VOLUME → restarts keep the files, and updates ask once and set them aside', async () => {
     await lab.mustShoal('m1', `service create --name queue ${onW1} ${image} sleep 1d`);
     await inTask('chown -R 70 /srv/data');
     assert.equal((await force()).code, 0);
@@ -71,6 +72,14 @@ export function anonymousVolumeTests(): void {
     assert.equal(refused.code, 1);
     assert.match(refused.stderr, /has written files to the anonymous volume at \/srv\/data/);
     assert.equal(await inTask('cat /srv/data/jobs'), 'job');
+
+    const hostname = await inTask('hostname');
+    await lab.mustDocker('w1', 'kill', hostname);
+    assert.equal(await inTask('echo $(cat /srv/data/jobs) $HOSTNAME'), `job ${hostname}`);
+    assert.equal(await lab.mustDocker('w1', 'exec', hostname, 'cat', '/srv/data/jobs'), 'job\n');
+    await lab.mustShoal('m1', 'service scale queue=0');
+    await lab.mustShoal('m1', 'service scale queue=1');
+    assert.equal(await inTask('echo $(cat /srv/data/jobs) $HOSTNAME'), `job ${hostname}`);
 
     // Docker's client cannot be asked.
     await lab.mustDocker('m1', 'service', 'update', '-d', '--force', 'queue');

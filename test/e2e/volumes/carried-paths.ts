@@ -178,7 +178,8 @@ async function failedEdits(): Promise<void> {
     );
   checkout.write({ 'compose.yml': web(''), 'html/a': '1', rw: '1' });
   await deploy('--carry-paths --yes');
-  const host = await inTask('web', 'hostname');
+  const containerOf = () => inTask('web', 'grep -o "containers/[0-9a-f]*" /proc/self/mountinfo');
+  const container = await containerOf();
   checkout.write({ 'html/a': 'bad', rw: 'bad' });
   await deploy('', 1);
   await shows('11');
@@ -188,7 +189,8 @@ async function failedEdits(): Promise<void> {
   await shows('22');
   await checkout.must('service abort paths_web');
   await shows('11');
-  assert.equal(await inTask('web', 'printf row >>/rw; hostname'), host);
+  await inTask('web', 'printf row >>/rw');
+  assert.equal(await containerOf(), container);
   checkout.write({ 'compose.yml': web('') });
   await deploy();
   await shows('21row');

@@ -5,6 +5,9 @@ import { timestampOfMs } from '#model/base/time';
 import { putOperation, volumeOperations } from '#model/volumes/operations';
 import { movedCopyKeptMs, putTracked, trackedVolumes } from '#model/volumes/tracked';
 import {
+  DiscardedVolume,
+  NodeDescription,
+  NodeVolume,
   TrackedVolume,
   VolumeOperation,
   VolumeOperationKind,
@@ -28,6 +31,19 @@ test('chores: a cluster without operations → no calls and no commits', async (
   const { version } = cluster.data.store;
   await cluster.skip(600_000);
   assert.deepEqual([cluster.calls, cluster.data.store.version], [[], version]);
+});
+
+test('chores: a node keeps an anonymous volume for a removed service → it is released', async (t) => {
+  const cluster = await started(t);
+  const discarded = DiscardedVolume.create({ serviceId: 'gone', taskId: 't1', isKept: true });
+  await cluster.data.store.update((tx) => {
+    const node = must(tx.node.get('c'), 'it exists');
+    const volumes = [NodeVolume.create({ name: 'copy', discarded })];
+    const description = NodeDescription.create({ ...node.description, volumes });
+    tx.update('node', { ...node, description });
+  });
+  await cluster.run(1);
+  assert.deepEqual(cluster.calls, ['release-copy@c']);
 });
 
 test('chores: a moved copy → it goes after a day, whatever the clock says, and only while the new owner has the volume', async (t) => {

@@ -1,7 +1,7 @@
 /**
  * The leader's loop for what is left after operations: it has outdated copies set aside and expired
  * ones removed, lifts forgotten fences, notes the copies of clones, has the volumes of removed stack
- * copies deleted, and corrects the records. It does not poll.
+ * copies deleted, releases anonymous volumes, and corrects the records. It does not poll.
  */
 
 import { backoffMs } from '#lib/backoff';
@@ -55,7 +55,10 @@ function mayShowTwin({ kind, object, previous }: Change & { table: 'node' }): bo
   return !deepEqual(volumes, previous?.description?.volumes);
 }
 
-function matters(change: Change, view: ReadTx): boolean {
+/** `keeping` has the ids of the services for whose replicas nodes keep anonymous volumes. */
+function matters(change: Change, view: ReadTx, keeping: ReadonlySet<string>): boolean {
+  if (change.table === 'service') return keeping.has(change.object.id);
+  if (change.table === 'task') return keeping.has(change.object.serviceId);
   if (change.table === 'resource') {
     return [trackedVolumes.kind, volumeOperations.kind, stackCopies.kind].includes(
       change.object.kind,
@@ -79,13 +82,18 @@ export class VolumeChores extends ReconcileLoop {
   /** Since when the reports contradict a record, by its id and generation. */
   #doubts = new Map<string, number>();
 
+  /** See `matters`. */
+  readonly #keeping: Set<string>;
+
   constructor(deps: VolumeDeps) {
+    const keeping = new Set<string>();
     super({
       ...deps,
       round: (signal) => this.#round(signal),
-      subscribe: wakeOn(deps.store, (change) => matters(change, deps.store.view)),
+      subscribe: wakeOn(deps.store, (change) => matters(change, deps.store.view, keeping)),
     });
     this.#deps = deps;
+    this.#keeping = keeping;
   }
 
   override async stop(): Promise<void> {
@@ -95,6 +103,11 @@ export class VolumeChores extends ReconcileLoop {
 
   async #round(signal: AbortSignal): Promise<number> {
     const { store, clock } = this.#deps;
+    this.#keeping.clear();
+    for (const { description } of store.view.node.all()) {
+      for (const { discarded } of description?.volumes ?? [])
+        if (discarded?.isKept) this.#keeping.add(discarded.serviceId);
+    }
     const retryAtMs = this.#begin(planChores(store.view), signal);
     const doubtAtMs = await this.#correct();
     await this.#trim();
@@ -151,6 +164,8 @@ export class VolumeChores extends ReconcileLoop {
       await agent.releaseVolumes({ operationId, term, volumes: [], keepsCopies }, options);
     } else if (chore.kind === 'remove-stack-copy') {
       await agent.removeStackCopy(chore, { signal, deadlineMs: limits.longCallMsMax });
+    } else if (chore.kind === 'release-copy') {
+      await agent.releaseCopy(chore, options);
     } else if (chore.kind === 'note-twin') {
       // Without volumes this call changes nothing, and every node that has operations answers it.
       const work = { operationId: newId(random), term, volumes: [], keepsCopies: false };

@@ -1,6 +1,7 @@
 /** Finds what nodes have yet to do after operations have ended, from the state alone. Pure. */
 
 import { isLiveCopy } from '#manager/model/stack-copies';
+import { isAwaited } from '#manager/state/places/inheritance';
 import type { ReadTx } from '#manager/state/store/types';
 import { runsShoald } from '#model/levels/nodes';
 import { isOutdated, recordOfReported } from '#model/volumes/blocked';
@@ -46,11 +47,20 @@ export interface RemoveStackCopy {
   readonly copyId: string;
 }
 
-export type Chore = SetAside | RemoveCopy | Release | NoteTwin | RemoveStackCopy;
+/** The node keeps an anonymous volume for a replica that will not get it again. */
+export interface ReleaseCopy {
+  readonly kind: 'release-copy';
+  readonly nodeId: string;
+  readonly name: string;
+  readonly taskId: string;
+}
+
+export type Chore = SetAside | RemoveCopy | Release | NoteTwin | RemoveStackCopy | ReleaseCopy;
 
 export function choreKey(chore: Chore): string {
   if (chore.kind === 'note-twin') return `${chore.kind}/${chore.nodeId}/${chore.twinId}`;
   if (chore.kind === 'remove-stack-copy') return `${chore.kind}/${chore.nodeId}/${chore.copyId}`;
+  if (chore.kind === 'release-copy') return `${chore.kind}/${chore.nodeId}/${chore.name}`;
   const subject =
     chore.kind === 'release' ? chore.operationId : `${chore.volume.id}/${chore.volume.generation}`;
   return `${chore.kind}/${chore.nodeId}/${subject}`;
@@ -109,6 +119,14 @@ export function keepsCopies(view: ReadTx, operation: VolumeOperation | undefined
   return !isReady(view.node.get(operation.fromNodeId));
 }
 
+function unwantedCopies(view: ReadTx, node: Node): ReleaseCopy[] {
+  return (node.description?.volumes ?? []).flatMap((volume) => {
+    const { name, discarded } = volume;
+    if (!discarded?.isKept || isAwaited(view, node, volume)) return [];
+    return { kind: 'release-copy', nodeId: node.id, name, taskId: discarded.taskId };
+  });
+}
+
 /** The caller lets a day pass before it removes a copy. */
 export function planChores(view: ReadTx): Chore[] {
   const pending = pendingCopies(view);
@@ -131,6 +149,7 @@ export function planChores(view: ReadTx): Chore[] {
     for (const copyId of node.description?.volumeSupport?.copyIds ?? [])
       if (!isLiveCopy(view, copyId))
         chores.push({ kind: 'remove-stack-copy', nodeId: node.id, copyId });
+    chores.push(...unwantedCopies(view, node));
   }
   for (const record of trackedVolumes.all(view)) {
     for (const { nodeId, generation, asideName, expiresAt } of record.formerCopies) {

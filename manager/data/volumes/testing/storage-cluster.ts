@@ -319,6 +319,7 @@ export class StorageCluster {
         });
         return { asideName };
       },
+      releaseCopy: (_, options) => this.#call('release-copy', id, options),
       removeStackCopy: (_, options) => this.#call('remove-stack-copy', id, options),
       removeMovedCopy: ({ asideName }, options) =>
         this.#call('remove', id, options, (node) => node.removeMoved(asideName)),

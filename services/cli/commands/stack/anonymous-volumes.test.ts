@@ -6,8 +6,10 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, mock, test } from 'node:test';
 import { must } from '#lib/assert';
 import { ShoalError } from '#lib/errors';
-import { ownLevel } from '#model/levels/table';
+import { noteResting } from '#manager/state/places/inheritance';
+import { oldestLevel, ownLevel } from '#model/levels/table';
 import { isAccepted } from '#model/updates/discard-consent';
+import { anonymousVolumeName } from '#model/volumes/anonymous';
 import type { FindWrittenPathsRequest } from '#proto/gen/shoal';
 import {
   ContainerStatus,
@@ -255,12 +257,40 @@ describe('anonymous volumes', () => {
     await assertQuiet(deploy(changed(1)));
   });
 
-  test('a prune, fewer replicas, another node or a new mount → each asks', async () => {
+  test('a prune, another node or a new mount → each asks', async () => {
     await startRedis([], 'web: {image: web}');
     await assertRefused(() => deploy('web: {image: web}', '--prune'), discards);
     const elsewhere = 'deploy: {placement: {constraints: [node.role==manager]}}';
-    for (const more of ['deploy: {replicas: 0}', elsewhere, 'volumes: ["data:/srv/data"]'])
+    for (const more of [elsewhere, 'volumes: ["data:/srv/data"]'])
       await assertRefused(() => deploy(redis(more)), discards);
+  });
+
+  test('fewer replicas → a question only if the node is too old to keep their volumes', async () => {
+    await startRedis();
+    await setLevel(workerId, oldestLevel);
+    await assertRefused(() => deploy(redis('deploy: {replicas: 0}')), discards);
+    await setLevel(workerId, ownLevel);
+    await assertQuiet(deploy(redis('deploy: {replicas: 0}')));
+  });
+
+  test('an update of a replica that is scaled away → asks about the volume that waits for it', async () => {
+    await startRedis();
+    await harness.backend.store.update((tx) => {
+      const task = must(
+        tx.task.all().find(({ serviceAnnotations }) => serviceAnnotations?.name === 's_redis'),
+        'it has a task',
+      );
+      tx.remove('task', task.id);
+      noteResting(tx, [task]);
+      const origin = { serviceId: task.serviceId, slot: 1, path: '/srv/data', isKept: true };
+      const name = anonymousVolumeName(task.id, origin.path);
+      const volumes = [NodeVolume.create({ name, discarded: DiscardedVolume.create(origin) })];
+      const node = must(tx.node.get(workerId), workerId);
+      const description = NodeDescription.create({ ...node.description, volumes });
+      tx.update('node', { ...node, description });
+    });
+    await assertRefused(() => deploy(changed(1)), discards);
+    await assertQuiet(deploy(redis('deploy: {replicas: 2}')));
   });
 
   test('the node does not answer → its last report counts, and a doubt is asked once', async () => {

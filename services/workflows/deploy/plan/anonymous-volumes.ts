@@ -91,7 +91,7 @@ function imageFindings(
   const bypassed = found.Bypasses.map(
     ({ Path, Data, Target }): Finding => ({
       ...{ Kind: 'volume-bypassed', Harm: 'data', Name, Detail: Path },
-      Text: `${service} mounts ${Data} at ${Target}, but its image declares VOLUME ${Path}: the files there go to an anonymous volume, and each new task starts without them`,
+      Text: `${service} mounts ${Data} at ${Target}, but its image declares VOLUME ${Path}: the files there go to an anonymous volume, and each update starts without them`,
       Remedy: `Mount it at ${Path} instead. ${cacheLine(Path)}`,
     }),
   );
@@ -105,7 +105,7 @@ function imageFindings(
   const advice = found.NewPaths.map(
     (path): Finding => ({
       ...{ Kind: 'volume-anonymous', Harm: 'none', Name, Detail: path },
-      Text: `${service} has an anonymous volume at ${path}, so each new task starts without the files that the former one has written there`,
+      Text: `${service} has an anonymous volume at ${path}, so a replica starts without the files that it has written there after an update, or on another node`,
       Remedy: `To keep them, add ${keepingLine(after, path, before ? '--mount-add' : '--mount')}`,
     }),
   );

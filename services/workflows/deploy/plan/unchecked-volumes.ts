@@ -63,7 +63,7 @@ export async function uncheckedFindings(
     .filter((path) => !caches.includes(path))
     .map((path) => ({
       ...{ ...finding, Harm: 'unknown', Detail: path },
-      Text: `${doubt} the anonymous volume at ${path}, which no new task gets`,
+      Text: `${doubt} the anonymous volume at ${path}, which this change may discard`,
       Remedy: `${way}. Or mount a named volume there; for a cache, add the service label ${settings.volumesShared.name}=${path}`,
     }));
 }

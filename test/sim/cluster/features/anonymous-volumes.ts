@@ -4,9 +4,9 @@
  * service with such a volume for a while, and sometimes mistype the source of another mount.
  */
 import type { Random } from '#lib/random';
-import { anonymousVolumeName } from '#machine/volumes/anonymous/anonymous-volumes';
 import { copiesPerReplicaMax } from '#machine/volumes/anonymous/retention';
 import { durationOfMs } from '#model/base/time';
+import { anonymousVolumeName, firstTaskIdOf } from '#model/volumes/anonymous';
 import { Mount, MountType, RestartPolicy, RestartPolicyRestartCondition } from '#proto/gen/swarm';
 import { pick } from '../../world/world.ts';
 import type { SimCluster } from '../cluster.ts';
@@ -26,7 +26,7 @@ const forgettingFaults = new Set(['power cut', 'damaged file', 'full disk', 'rea
 function write(cluster: SimCluster): SimHost[] {
   const records = taskLog(cluster).slotsOf(findService(cluster, name)?.id ?? '');
   return records.flat().flatMap(({ task, runs }) => {
-    const record = `/${anonymousVolumeName(task.id, '/scratch')}/volume.json`;
+    const record = `/${anonymousVolumeName(firstTaskIdOf(task), '/scratch')}/volume.json`;
     const host = cluster.hosts.find(({ nodeId }) => nodeId === task.nodeId);
     const path = host?.disk.memory.paths().find((each) => each.endsWith(record));
     if (!runs || !host?.hasPower || path === undefined) return [];

@@ -62,6 +62,8 @@ export class Host {
   report: 'whole' | 'late' | 'empty' = 'whole';
   /** What it finds in the folders of its tasks. */
   folderKinds: Readonly<Record<string, string>> = {};
+  /** The anonymous volumes of its tasks, and those of them that it reports as written. */
+  anonymous: Partial<Pick<ContainerStatus, 'anonymousPaths' | 'writtenPaths'>> = {};
   rejectsTasks = false;
   stopsTasks = true;
 }
@@ -218,7 +220,8 @@ export class DataCluster {
       const [old] = tx.service.where('name', name);
       if (old === undefined) {
         const fields = { spec, specVersion: { index: 0 }, jobStatus: newJobStatus(spec, nowMs) };
-        return tx.create('service', Service.create({ id: `s${++this.#count}`, ...fields }));
+        const id = `s${++this.#count}`;
+        return tx.create('service', Service.create({ id, hostnameSeed: name, ...fields }));
       }
       const jobStatus = updatedJobStatus(old, spec, nowMs);
       const specVersion = old.meta?.version;
@@ -400,6 +403,7 @@ export class DataCluster {
     const container =
       state === TaskState.READY
         ? ContainerStatus.create({
+            ...this.host(task.nodeId).anonymous,
             containerId: task.id,
             folderKinds: this.host(task.nodeId).folderKinds,
           })

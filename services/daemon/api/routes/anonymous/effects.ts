@@ -1,4 +1,5 @@
 /** Decides what a change of a service does to the anonymous volumes of its tasks. Pure. */
+import { isAwaited, passesVolumesOn } from '#manager/state/places/inheritance';
 import type { ReadTx } from '#manager/state/store/types';
 import { unmetConstraint } from '#model/base/constraint';
 import { isWanted } from '#model/base/task-state';
@@ -18,6 +19,7 @@ import { normalPath } from '#model/volumes/normal-path';
 import {
   type Mount,
   MountType,
+  type Node,
   type Service,
   type ServiceSpec,
   type Task,
@@ -50,8 +52,8 @@ export interface Ending {
 }
 
 /**
- * The tasks that the change ends. With fewer replicas, that may be any. No `after` is a removal,
- * which no earlier consent covers.
+ * The tasks whose files the change discards. A replica that is scaled away finds them again, unless
+ * its node is too old for that. No `after` is a removal, which no earlier consent covers.
  */
 export function endingTasks(
   view: ReadTx,
@@ -72,8 +74,36 @@ export function endingTasks(
   return view.task.where('service', id).flatMap((task) => {
     const paths = pathsIn(task).filter((path) => !accepted.includes(normalPath(path)));
     if (paths.length === 0) return [];
-    return after && !shrinks && keepsContainer(view, task, after) ? [] : { task, paths };
+    const mayBeLost = shrinks && !passesVolumesOn(view, view.node.get(task.nodeId), after);
+    return after && !mayBeLost && keepsContainer(view, task, after) ? [] : { task, paths };
   });
+}
+
+export interface Forfeited {
+  readonly name: string;
+  readonly node: Node;
+  readonly path: string;
+  readonly taskId: string;
+}
+
+/** The volumes that wait for replicas without a container, and that these lose by the change. */
+export function forfeitedCopies(
+  view: ReadTx,
+  service: Service,
+  after: ServiceSpec | undefined,
+): Forfeited[] {
+  const before = service.spec?.task;
+  if (before && after?.task && makesSameContainer(before, after.task)) return [];
+  const accepted = after ? standingConsents(view, service).map(({ path }) => path) : [];
+  return view.node.all().flatMap((node) =>
+    (node.description?.volumes ?? []).flatMap((volume) => {
+      const { name, discarded } = volume;
+      if (discarded?.serviceId !== service.id || !isAwaited(view, node, volume)) return [];
+      const { path, taskId } = discarded;
+      const matters = filesMatter(after, path) && !accepted.includes(normalPath(path));
+      return matters ? { name, node, path, taskId } : [];
+    }),
+  );
 }
 
 /** The paths at which the tasks of `spec` get anonymous volumes, if their files matter. */

@@ -1,7 +1,6 @@
 /** `/shoal/v1/anonymous-volumes`: which files a change of a service would discard, and the consent. */
 import { isShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
-import { anonymousVolumeName } from '#machine/volumes/anonymous/anonymous-volumes';
 import type { ReadTx } from '#manager/state/store/types';
 import { deepEqual } from '#model/base/equal';
 import { isWanted } from '#model/base/task-state';
@@ -9,6 +8,7 @@ import { runsShoald } from '#model/levels/nodes';
 import { attachmentsOf } from '#model/network/network';
 import { hostnameOf } from '#model/node/basics';
 import { withPlainSettings } from '#model/settings/spelling';
+import { anonymousVolumeName, firstTaskIdOf } from '#model/volumes/anonymous';
 import { dataText } from '#model/volumes/local-data';
 import { normalPath } from '#model/volumes/normal-path';
 import { NodeStatusState, type ServiceSpec } from '#proto/gen/swarm';
@@ -26,6 +26,7 @@ import {
   dataTargetsOf,
   type Ending,
   endingTasks,
+  forfeitedCopies,
 } from './effects.ts';
 import { imageVolumesOf } from './image-volumes.ts';
 
@@ -61,7 +62,7 @@ async function filesOf(
     if (!isAble || node?.status?.state !== NodeStatusState.READY) return undefined;
     const agent = deps.backend.agentOf(task.nodeId);
     const options = { signal, deadlineMs: answerMsMax };
-    return (await agent.findWrittenPaths({ taskId: task.id, paths }, options)).paths;
+    return (await agent.findWrittenPaths({ taskId: firstTaskIdOf(task), paths }, options)).paths;
   };
   const answer = await ask().catch((error: unknown) => {
     if (isShoalError(error)) return undefined;
@@ -74,7 +75,7 @@ async function filesOf(
     // Otherwise that is not known.
     Written: written.includes(path),
     // The name under which the node sets the files aside; empty for a Docker Engine.
-    Copy: isAble ? anonymousVolumeName(task.id, path) : '',
+    Copy: isAble ? anonymousVolumeName(firstTaskIdOf(task), path) : '',
   }));
 }
 
@@ -127,11 +128,18 @@ export async function checkChange(deps: RouteDeps, request: ApiRequest) {
     imageEffects(deps, request, after, service?.spec),
     ...files,
   ]);
+  const copies = service ? forfeitedCopies(view, service, after) : [];
+  const ofCopies = copies.map(({ name, node, path }) => ({
+    Path: normalPath(path),
+    Hostname: hostnameOf(node),
+    Written: true,
+    Copy: name,
+  }));
   return {
     ...ofImage,
-    Discards: ofTasks.flat(),
+    Discards: [...ofTasks.flat(), ...ofCopies],
     // A consent covers these and later tasks.
-    Tasks: tasks.map((task) => task.id),
+    Tasks: [...tasks.map((task) => task.id), ...copies.map(({ taskId }) => taskId)],
     // Only clients of 0.7.0 read it. Without it, they would not ask about files that may exist.
     StoresConsent: true,
   };

@@ -10,6 +10,7 @@ import { mountsJson } from '../../convert/container-mounts.ts';
 import { type LocalNetworkIds, networksJson, portsJson } from '../../convert/container-network.ts';
 import { shortImageName } from '../../convert/image.ts';
 import type { Filters } from '../../http/filters.ts';
+import { findByAlias } from './find.ts';
 
 export const containerFilterKeys = [
   ...['ancestor', 'before', 'exited', 'expose', 'health', 'id', 'is-task', 'isolation', 'label'],
@@ -70,6 +71,7 @@ function createdAt(containers: readonly ContainerInfo[], wanted: string): string
   const name = wanted.replace(/^\//, '');
   const found =
     containers.find((container) => container.id === wanted || container.name === name) ??
+    findByAlias(containers, wanted) ??
     containers.find(({ id }) => id.startsWith(wanted));
   if (found !== undefined) return found.createdAt;
   throw new ShoalError('not_found', `No such container: ${wanted}`);
@@ -103,6 +105,7 @@ export function containerFilter(
   const exposed = filters.get('expose').map((value) => portTest('expose', value));
   const before = filters.get('before').map((value) => createdAt(containers, value));
   const since = filters.get('since').map((value) => createdAt(containers, value));
+  const aliased = new Set(filters.get('id').map((value) => findByAlias(containers, value)));
   const isTask = filters.flag('is-task');
   // Prepares a test once per container, and only if the filter was given.
   const allows = (key: string, prepare: () => (value: string) => boolean): boolean =>
@@ -118,7 +121,7 @@ export function containerFilter(
       return tests.some((test) => ports.some((port) => test(port[side], port.Type)));
     };
     return (
-      filters.allows('id', (value) => id.startsWith(value)) &&
+      filters.allows('id', (value) => id.startsWith(value) || aliased.has(container)) &&
       // Docker puts a slash before the name.
       (isNamed(container.name) || isNamed(`/${container.name}`)) &&
       filters.allows('health', (value) => value === (agentStatus.health?.status ?? 'none')) &&

@@ -58,6 +58,21 @@ describe('the container of a task', () => {
       }),
     ];
   }
+
+  test('the hostname that its replica keeps → finds the running one among ended and prepared ones', async () => {
+    const idAlias = 'abc123abc123';
+    const states = ['exited', 'running', 'created'] as const;
+    harness.backend.runtime.containerFacts = states.map((state, at) => {
+      const createdAt = `2025-12-31T23:5${at}:00Z`;
+      const one = makeContainer(String(at).repeat(64), `web.1.${state}`, { state, createdAt });
+      return { ...one, request: { ...one.request, idAlias } };
+    });
+    assert.match(await call('GET', `/containers/${idAlias}/json`), /"Name":"\/web.1.running"/);
+    const filters = encodeURIComponent(JSON.stringify({ id: [idAlias] }));
+    const listed = await call('GET', `/containers/json?all=1&filters=${filters}`);
+    assert.deepEqual(listed.match(/web\.1\.\w+/g), ['web.1.running']);
+  });
+
   function report(state: TaskState): void {
     const status = TaskStatus.create({ state });
     harness.backend.assigned = harness.backend.assigned.map((task) => ({ ...task, status }));

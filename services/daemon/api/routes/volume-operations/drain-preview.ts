@@ -2,7 +2,7 @@
 import { isShoalError, ShoalError } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import type { Finding } from '#model/base/finding';
-import { anonymousPathsIn, writtenPathsIn } from '#model/volumes/anonymous';
+import { anonymousPathsIn, firstTaskIdOf, writtenPathsIn } from '#model/volumes/anonymous';
 import { asDrained, endingTasks, leftFiles } from '#model/volumes/left-files';
 import type { Node, Service, Task } from '#proto/gen/swarm';
 import type { ApiRequest } from '../../http/request.ts';
@@ -33,7 +33,7 @@ export async function previewFindings(
       const options = { signal: request.signal, deadlineMs: answerMsMax };
       const answer = await backend
         .agentOf(node.id)
-        .findWrittenPaths({ taskId: task.id, paths }, options);
+        .findWrittenPaths({ taskId: firstTaskIdOf(task), paths }, options);
       return [...known, ...answer.paths];
     } catch (error) {
       if (!isShoalError(error)) throw error;
