@@ -4,13 +4,15 @@
  */
 
 import { within } from '#lib/clock';
+import { explain } from '#lib/errors';
 import type { Random } from '#lib/random';
 import { ReconcileLoop } from '#lib/reconcile-loop';
 import type { NodeConditions } from '#machine/conditions/node-conditions';
 import type { HostNetworks } from '#machine/network/addresses/host-networks';
 import type { OciRuntimes } from '#machine/runtime/oci-runtimes';
+import type { Runtime } from '#machine/runtime/types';
 import type { VolumeWork } from '#machine/volumes/work/volume-work';
-import { createVolumeSupport, type NodeDescription } from '#proto/gen/swarm';
+import { createVolumeSupport, type NodeDescription, NodeGpus } from '#proto/gen/swarm';
 import { isSameDescription, withVolumePlugins } from './node-description.ts';
 import { UnwrittenVolumes, type UnwrittenVolumesDeps } from './unwritten-volumes.ts';
 import { VolumeReport, type VolumeReportDeps } from './volume-report.ts';
@@ -19,11 +21,14 @@ import { VolumeReport, type VolumeReportDeps } from './volume-report.ts';
 const describePeriodMs = 20_000;
 /** A disk that hangs must not hold up the description that reports it. */
 const readMsMax = 2_000;
+/** Half of what the leader allows for a description. That is about 70 cards or MIG instances. */
+const gpusBytesMax = 6 * 1024;
 
 export interface DescriberDeps extends Omit<VolumeReportDeps, 'onChange'> {
   readonly random: Random;
   readonly volumeWork: Pick<VolumeWork, 'operationIds' | 'watch' | 'versions' | 'lookForPrograms'>;
   readonly carriedVolumes?: UnwrittenVolumesDeps['carriedVolumes'];
+  readonly runtime?: Pick<Runtime, 'gpus'>;
   readonly runtimes?: OciRuntimes;
   readonly hostNetworks?: Pick<HostNetworks, 'known' | 'refresh'>;
   readonly conditions?: Pick<NodeConditions, 'all' | 'unchecked' | 'watch'>;
@@ -41,6 +46,8 @@ export class Describer extends ReconcileLoop {
   readonly #volumes: VolumeReport;
   readonly #unwritten: UnwrittenVolumes | undefined;
   #current: NodeDescription;
+  /** Undefined while they are not known. */
+  #gpus: NodeGpus | undefined;
   /** The read under way, which may outlast its round. */
   #reading: Promise<number> | undefined;
 
@@ -71,7 +78,17 @@ export class Describer extends ReconcileLoop {
     await Promise.all([
       this.#deps.volumeWork.lookForPrograms(),
       this.#deps.hostNetworks?.refresh(),
+      this.#readGpus(),
     ]);
+  }
+
+  async #readGpus(): Promise<void> {
+    try {
+      const gpus = await this.#deps.runtime?.gpus?.();
+      this.#gpus = gpus && NodeGpus.encode(gpus).length <= gpusBytesMax ? gpus : undefined;
+    } catch (error) {
+      this.#deps.log.debug('the GPUs of this node were not read', { err: explain(error) });
+    }
   }
 
   /** Describes the node again, and returns the description without passing it on. */
@@ -110,6 +127,7 @@ export class Describer extends ReconcileLoop {
       unchecked: [...description.unchecked, ...(this.#deps.conditions?.unchecked ?? [])],
       volumeSupport,
       runtimes,
+      gpus: this.#gpus,
       hostNetworks: this.#deps.hostNetworks?.known ?? [],
       ...this.#volumes.reported,
     };

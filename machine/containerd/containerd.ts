@@ -17,6 +17,7 @@ import { parentOf, runsInstalledProgram } from '#lib/process-identity';
 import { askVersion, ProgramFinder } from '#lib/program-finder';
 import type { Random } from '#lib/random';
 import { createNamespace } from '#proto/gen/containerd/namespaces';
+import type { NodeGpus } from '#proto/gen/swarm';
 import type { NodeConditions } from '../conditions/node-conditions.ts';
 import { Connection, callOptions } from '../containerd-client/connection.ts';
 import { EventFeed } from '../containerd-client/event-feed.ts';
@@ -47,6 +48,8 @@ import { type LogLimits, logLimits } from '../logs/limits.ts';
 import { LogCollector, watchFolder } from '../logs/log-collector.ts';
 import { RemovedLogs } from '../logs/removed-logs.ts';
 import { readCdiCatalog } from '../oci/cdi.ts';
+import { describeGpus } from '../oci/gpus.ts';
+import { findNvidiaHook } from '../oci/run-spec.ts';
 import { cdiDirectories } from '../runtime/access.ts';
 import { noRuntimeSettings, type RuntimeSettings } from '../runtime/oci-runtimes.ts';
 import type { Containers, Runtime, RuntimeEvent, RuntimeFeatures } from '../runtime/types.ts';
@@ -353,6 +356,10 @@ export class ContainerdRuntime implements Runtime {
 
   async devices(): Promise<readonly string[]> {
     return [...(await readCdiCatalog(cdiDirectories)).devices.keys()];
+  }
+
+  async gpus(): Promise<NodeGpus> {
+    return describeGpus(await readCdiCatalog(cdiDirectories), await findNvidiaHook());
   }
 
   async versions(): Promise<{ containerd: string; runc: string }> {

@@ -1,11 +1,11 @@
-/** Decides how a container gets GPUs: as CDI devices, or else from NVIDIA's hook. Pure. */
+/** Counts a node's GPUs, and decides how a container gets them: by CDI, or from NVIDIA's hook. Pure. */
 import { ShoalError } from '#lib/errors';
-import type { GpuRequest } from '#model/settings/types/gpus';
+import { type GpuRequest, gpuPrefix, isGpuName, vendorsOf } from '#model/settings/types/gpus';
+import type { GpuCard, NodeGpus } from '#proto/gen/swarm';
 import { type CdiCatalog, describeCatalog } from './cdi.ts';
 import type { SpecEdits } from './edits.ts';
 
 export const nvidiaHookName = 'nvidia-container-runtime-hook';
-const vendors = ['nvidia', 'amd'];
 
 export interface GpuPlan {
   readonly cdiDevices: readonly string[];
@@ -38,8 +38,8 @@ export function planGpus(
   catalog: CdiCatalog,
   hookPath: string | undefined,
 ): GpuPlan {
-  for (const vendor of request.driver === '' ? vendors : [request.driver]) {
-    const prefix = `${vendor}.com/gpu=`;
+  for (const vendor of vendorsOf(request)) {
+    const prefix = gpuPrefix(vendor);
     const known = [...catalog.devices.keys()].filter((name) => name.startsWith(prefix));
     if (known.length > 0) {
       const namesOf = (id: string): readonly string[] =>
@@ -55,4 +55,37 @@ export function planGpus(
     `could not select device driver "${request.driver}" for GPUs: install the container toolkit ` +
       `of their vendor on this node (${describeCatalog(catalog)})`,
   );
+}
+
+/** An index, or that of a card and of its MIG instance. */
+const indexPattern = /=\d+(:\d+)?$/;
+
+/** The names of one card have the same device nodes. */
+function identityOf(name: string, { devices }: CdiCatalog): string {
+  const own = devices.get(name)?.at(-1);
+  return JSON.stringify(own?.deviceNodes.length ? own.deviceNodes : own);
+}
+
+/** Toolkits list each card by its index, by its UUID or by both, and all of them as `all`. */
+function cardsOf(names: readonly string[], catalog: CdiCatalog): GpuCard[] {
+  const single = names.length === 1 ? names : names.filter((name) => !name.endsWith('=all'));
+  const indexes = single.filter((name) => indexPattern.test(name));
+  const others = new Set(single.filter((name) => !indexPattern.test(name)));
+  if (indexes.length === 0) return [...others].map((name) => ({ name, aliases: [] }));
+  return indexes.map((index) => {
+    const identity = identityOf(index, catalog);
+    const uuid = others.values().find((name) => identityOf(name, catalog) === identity);
+    if (uuid === undefined) return { name: index, aliases: [] };
+    others.delete(uuid);
+    return { name: uuid, aliases: [index] };
+  });
+}
+
+export function describeGpus(catalog: CdiCatalog, hookPath: string | undefined): NodeGpus {
+  const names = [...catalog.devices.keys()].filter(isGpuName);
+  const byVendor = Map.groupBy(names, (name) => name.split('=', 1)[0]);
+  const cards = [...byVendor.values()].flatMap((ofVendor) => cardsOf(ofVendor, catalog));
+  const known = new Set(cards.flatMap(({ name, aliases }) => [name, ...aliases]));
+  const otherNames = names.filter((name) => !known.has(name));
+  return { cards, otherNames, hasHook: hookPath !== undefined };
 }

@@ -94,7 +94,7 @@ async function shmEdits(request: ContainerRequest, deps: RunSpecDeps): Promise<S
   return source === undefined || isReplaced ? {} : { mounts: [shmBind(source)] };
 }
 
-async function findNvidiaHook(): Promise<string | undefined> {
+export async function findNvidiaHook(): Promise<string | undefined> {
   for (const directory of ['/usr/local/bin', '/usr/bin']) {
     const path = join(directory, nvidiaHookName);
     if ((await unlessAbsent(stat(path))) !== undefined) return path;

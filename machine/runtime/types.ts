@@ -7,7 +7,7 @@ import type { FileHandle } from 'node:fs/promises';
 import type { Duplex } from 'node:stream';
 import type { LogSettings } from '#model/logging/log-driver';
 import type { HttpCheck } from '#model/settings/types/container';
-import type { Driver } from '#proto/gen/swarm';
+import type { Driver, NodeGpus } from '#proto/gen/swarm';
 import type { ImageContent } from '../images/content/types.ts';
 import type { Healthcheck } from '../images/registry-client/image-config.ts';
 import type { CommitRequest, ImageInfo, Images } from '../images/types.ts';
@@ -369,6 +369,8 @@ export interface Runtime {
   takeEarlyEvents?(): readonly RuntimeEvent[];
   /** The names of the devices in the node's CDI specs. */
   devices(): Promise<readonly string[]>;
+  /** Absent if the runtime cannot tell. */
+  gpus?(): Promise<NodeGpus>;
   /** Version strings of containerd and runc for `docker info`. */
   versions(): Promise<{ containerd: string; runc: string }>;
 }

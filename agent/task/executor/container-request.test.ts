@@ -287,3 +287,14 @@ test('container request: an HTTP check → replaces the image’s command, unles
   const off = createContainerSpec({ labels, healthcheck: createHealthConfig({ test: ['NONE'] }) });
   assert.equal(requestOf(taskWith(off)).healthcheck, undefined);
 });
+
+test('container request: cards from the scheduler → they replace the count, and a reservation gives them', () => {
+  const assignedGpus = ['nvidia.com/gpu=GPU-b'];
+  const container = createContainerSpec({ labels: { 'shoal.gpus': '1' } });
+  const counted = requestOf(taskWith(container, { assignedGpus, hostAccessAllowed: true }));
+  assert.deepEqual([counted.cdiDevices, counted.gpus], [assignedGpus, []]);
+  const older = requestOf(taskWith(container, { hostAccessAllowed: true }));
+  assert.deepEqual([older.cdiDevices, older.gpus?.[0]?.count], [[], 1]);
+  const reserved = requestOf(taskWith(createContainerSpec(), { assignedGpus }));
+  assert.deepEqual(reserved.cdiDevices, assignedGpus);
+});

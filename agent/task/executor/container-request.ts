@@ -26,12 +26,12 @@ import { httpCheckOf } from '#model/probes/http-check';
 import { hasPrimaryCheck } from '#model/probes/primary';
 import { secretVariablesOf } from '#model/secrets/env';
 import { stopGraceMs } from '#model/service/defaults';
-import { keptHostnameOf } from '#model/volumes/hostnames';
 import { isOneOff } from '#model/service/one-off';
 import { runtimeOf } from '#model/service/runtimes';
 import { settings } from '#model/settings/table';
 import { entriesOf } from '#model/settings/values';
 import { expandNames, expandTemplates, type TemplateContext } from '#model/templates/expand';
+import { keptHostnameOf } from '#model/volumes/hostnames';
 import type { ContainerSpec, GenericResource, Privileges, Task } from '#proto/gen/swarm';
 import {
   PrivilegesAppArmorOptsAppArmorMode as AppArmorMode,

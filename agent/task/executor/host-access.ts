@@ -8,7 +8,8 @@ import type { ContainerSpec, Task } from '#proto/gen/swarm';
 /** Throws `permission_denied` unless the leader has checked the task against the policy. */
 export function nodeAccessOf(task: Task, { labels }: ContainerSpec): NodeAccess {
   const needed = neededBy(labels);
-  if (needed.length === 0) return {};
+  const { assignedGpus } = task;
+  if (needed.length === 0) return assignedGpus.length > 0 ? { cdiDevices: assignedGpus } : {};
   if (!task.hostAccessAllowed) {
     throw new ShoalError(
       'permission_denied',
@@ -16,6 +17,12 @@ export function nodeAccessOf(task: Task, { labels }: ContainerSpec): NodeAccess 
         "the swarm's policy",
     );
   }
-  const { namespaces, ...access } = hostAccessOf(labels);
-  return { ...access, namespaces: Object.fromEntries(namespaces.map((kind) => [kind, 'host'])) };
+  const { namespaces, cdiDevices, gpus, ...access } = hostAccessOf(labels);
+  return {
+    ...access,
+    cdiDevices: [...cdiDevices, ...assignedGpus],
+    // The cards that the scheduler has chosen take the place of the counts.
+    gpus: assignedGpus.length > 0 ? gpus.filter(({ count }) => count <= 0) : gpus,
+    namespaces: Object.fromEntries(namespaces.map((kind) => [kind, 'host'])),
+  };
 }

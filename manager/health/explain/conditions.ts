@@ -57,6 +57,10 @@ const descriptions: Readonly<Record<FilterName, Describe>> = {
   constraint: (scope, task) =>
     [...new Set(task.spec?.placement?.constraints)].map((text) => constraint(scope, task, text)),
   'host-access': feature('needs privileges, devices or host namespaces', 'Run a current shoald on'),
+  gpus: feature(
+    'needs GPUs',
+    "Add the cards and their vendor's container toolkit, which writes their CDI specs, on",
+  ),
   'secret-env': feature('has secrets as variables', 'Run a current shoald on'),
   'carried-files': feature('has carried paths', 'Run a current shoald on'),
   'http-check': feature('has an HTTP health check', 'Run a current shoald on'),

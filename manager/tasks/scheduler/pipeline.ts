@@ -29,6 +29,7 @@ import { blockedVolumeFilter } from './filters/blocked-volume.ts';
 import { conditionFilter } from './filters/condition.ts';
 import { constraintFilter } from './filters/constraint.ts';
 import type { Filter } from './filters/filter.ts';
+import { gpuFilter } from './filters/gpu.ts';
 import { hostPortFilter } from './filters/host-port.ts';
 import { maxReplicasFilter } from './filters/max-replicas.ts';
 import { platformFilter } from './filters/platform.ts';
@@ -55,6 +56,7 @@ export const filterMakers = {
   copy: copyFilter,
   constraint: constraintFilter,
   'host-access': hostAccessFilter,
+  gpus: gpuFilter,
   'secret-env': secretEnvFilter,
   'carried-files': carriedFilesFilter,
   'http-check': httpCheckFilter,

@@ -22,9 +22,9 @@ import { allowedIn, neededBy, policyObjection } from '#model/host-access/policy'
 import { occupies } from '#model/node/occupancy';
 import { statusFor } from '#model/reasons/task';
 import { isRehearsal } from '#model/rebuild/record';
-import { replicaHostname } from '#model/volumes/hostnames';
 import { getsOwnUserns } from '#model/userns/mode';
 import { BlockedVolumes } from '#model/volumes/blocked';
+import { replicaHostname } from '#model/volumes/hostnames';
 import {
   type Node,
   NodeSpecAvailability,
@@ -189,14 +189,17 @@ export class Scheduler implements Planner {
       throw new ShoalError('aborted', `node ${step.nodeId} no longer meets ${unmet}`);
     }
     requireRoom(tx, task, node);
+    const hasOwnUserns = grantUserns(tx, task, node);
+    const isIsolated = task.copyId !== '' || isRehearsal(tx);
     tx.update('task', {
       ...task,
       nodeId: step.nodeId,
       assignedGenericResources: step.generic,
+      assignedGpus: grantGpus(tx, step.gpus, hasOwnUserns || isIsolated),
       hostAccessAllowed: grantHostAccess(tx, task),
-      hasOwnUserns: grantUserns(tx, task, node),
+      hasOwnUserns,
       keptHostname: replicaHostname(tx.service.get(task.serviceId), task, node.id),
-      isIsolated: task.copyId !== '' || isRehearsal(tx),
+      isIsolated,
       localVolumes: claimVolumes(tx, task, node),
       status: this.#status(task, {
         state: TaskState.ASSIGNED,
@@ -241,6 +244,11 @@ function grantHostAccess(tx: WriteTx, task: Task): boolean {
   const objection = policyObjection(needed, allowedIn(tx));
   if (objection !== undefined) throw new ShoalError('aborted', `task ${task.id}: ${objection}`);
   return true;
+}
+
+/** The policy does not hold back a task that only reserves GPUs. It may have to run without them. */
+function grantGpus(tx: WriteTx, gpus: readonly string[], isConfined: boolean): readonly string[] {
+  return gpus.length > 0 && !isConfined && allowedIn(tx).includes('devices') ? gpus : [];
 }
 
 /** Whether the task gets its own user namespace. Throws `aborted` if the node would not make it. */

@@ -35,8 +35,8 @@ import { isPassedOver, primaryIdOf } from '#model/probes/primary';
 import { isRehearsal } from '#model/rebuild/record';
 import { isCanary, isStandby, openRelease, tableReleaseOf } from '#model/release/release';
 import { specInForce } from '#model/service/depends-on';
-import { keptHostnameOf } from '#model/volumes/hostnames';
 import { expandNames, templateContextOf } from '#model/templates/expand';
+import { keptHostnameOf } from '#model/volumes/hostnames';
 import {
   EndpointRole,
   EndpointState,

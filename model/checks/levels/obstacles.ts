@@ -4,8 +4,8 @@ import type { Service } from '#proto/gen/swarm';
 import type { ClusterView } from '../../alerts/records.ts';
 import type { Feature } from '../../levels/table.ts';
 import type { NodeView } from '../../node/conditions.ts';
-import { mountsData } from '../../volumes/hostnames.ts';
 import type { ResourceView } from '../../stored/stored-kind.ts';
+import { mountsData } from '../../volumes/hostnames.ts';
 
 export type SwarmView = ClusterView &
   NodeView &

@@ -12,6 +12,20 @@ export interface GpuRequest {
   readonly capabilities: readonly string[];
 }
 
+/** The vendors whose GPUs can serve the request, in the order in which a node tries them. */
+export function vendorsOf({ driver }: Pick<GpuRequest, 'driver'>): readonly string[] {
+  return driver === '' ? ['nvidia', 'amd'] : [driver];
+}
+
+/** Begins the CDI names of the vendor's GPUs. */
+export function gpuPrefix(vendor: string): string {
+  return `${vendor}.com/gpu=`;
+}
+
+export function isGpuName(name: string): boolean {
+  return name.includes(gpuPrefix(''));
+}
+
 const listKeys = ['device', 'capabilities'];
 const keys = ['count', 'driver', ...listKeys];
 

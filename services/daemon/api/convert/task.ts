@@ -98,6 +98,7 @@ export function taskJson(task: Task, service?: Service) {
       Target: target,
     })),
     // Docker's API does not have these fields.
+    ...listed('GPUs', task.assignedGpus),
     ...ifSet('ReleaseRole', releaseRoleOf(service, task)),
     ...(primaryIdOf(service) === task.id ? { Primary: true } : {}),
     ...(isUnready(task) ? { Unready: true } : {}),
