@@ -44,6 +44,7 @@ function statusText(volume: NodeVolumeJson): string {
     const { Kind, To } = Operation;
     return To.NodeID === NodeID ? doing[Kind] : `${doing[Kind]} to ${To.Hostname}`;
   }
+  if (Discarded?.Kept) return `kept for a restart (${Discarded.Path} of ${Discarded.Service})`;
   if (Discarded !== undefined)
     return `set aside (${Discarded.Path} of ${Discarded.Service}, ${Discarded.At.slice(0, 19)}Z)`;
   if (SetAside !== undefined) return `set aside (${SetAside})`;

@@ -104,6 +104,7 @@ test('volume ls: backups, moves and copies → further columns, and the warnings
     { ...volume, Name: 'a', Backups: { LastAt: '2025-12-31T22:00:00Z' }, NodeState: 'removed' },
     { ...volume, Name: 'b', Backups: { Warning: 'no space' }, Operation: operation() },
     { ...volume, Name: 'c', SetAside: 'moved' },
+    { ...volume, Name: 'd', Discarded: { Service: 'db', Path: '/data', At: '', Kept: true } },
   ];
   const answers = {
     'GET /info': { body: { Swarm: { ControlAvailable: true } } },
@@ -115,6 +116,7 @@ test('volume ls: backups, moves and copies → further columns, and the warnings
     'local|a|w1 (removed)|2 hours ago',
     'local|b|w1|never (!)|moving to w2',
     'local|c|w1|set aside (moved)',
+    'local|d|w1|kept for a restart (/data of db)',
   ]);
   assert.equal(err, 'warning: b on w1: no space\n');
 });

@@ -40,8 +40,14 @@ function backupsJson({ volume, serviceName, schedule, warning }: VolumeBackupSta
   };
 }
 
-function discardedJson({ serviceName, path, setAsideAt, sizeBytes }: DiscardedVolume) {
-  return { Service: serviceName, Path: path, At: rfc3339(setAsideAt), ...ifSet('Size', sizeBytes) };
+function discardedJson({ serviceName, path, setAsideAt, sizeBytes, isKept }: DiscardedVolume) {
+  return {
+    Service: serviceName,
+    Path: path,
+    At: rfc3339(setAsideAt),
+    ...ifSet('Size', sizeBytes),
+    ...ifSet('Kept', isKept || undefined),
+  };
 }
 
 function openOperationJson(status: VolumeOperationStatus) {
