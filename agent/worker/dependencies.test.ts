@@ -189,3 +189,14 @@ test('task: it has no address and ends while the agent is away → its secret fi
     await node.until('complete', () => node.stateOf('a') === TaskState.COMPLETE);
     await node.until('no files', () => files().length === 0);
   }));
+
+test('task: its start fails with an error that quotes a password → masked in its status', () =>
+  onNode(async (node) => {
+    const command = ['redis-server --requirepass hunter2'];
+    node.runtime.startError = `exec: "${command}": not found`;
+    const container = createContainerSpec({ image, command });
+    const task = { ...taskOf('a', TaskState.RUNNING), spec: createTaskSpec({ container }) };
+    await node.apply(COMPLETE, [assignment(task)]);
+    await node.until('the failure', () => Boolean(errOf(node)));
+    assert.match(errOf(node) ?? '', /--requirepass \*\*\*"/);
+  }));

@@ -84,6 +84,7 @@ test('masked: any secrets, also overlapping ones, and any cut → no character o
     const charsMax = draw(fc.integer, { min: 1, max: 30 });
     for (const [shown, whole] of [
       [mask.apply(text), text],
+      [mask.headOf(text, charsMax), text.slice(0, charsMax)],
       [mask.tailOf(text, charsMax), text.slice(-charsMax)],
     ] as const) {
       assert.doesNotMatch(shown, /[A-C]/);

@@ -87,6 +87,11 @@ export class Mask {
     return again === plain ? shown : again;
   }
 
+  /** Like `tailOf`, for the first `charsMax` characters. */
+  headOf(text: string, charsMax: number): string {
+    return this.#replace(stripVTControlCharacters(text), 0, charsMax);
+  }
+
   /** The last `charsMax` characters without colours. A secret that the cut divides stays hidden. */
   tailOf(text: string, charsMax: number): string {
     const plain = stripVTControlCharacters(text);
@@ -115,7 +120,7 @@ export class Mask {
   }
 
   /** Secrets may overlap. Replacing one after the other would leave a part of the second. */
-  #replace(text: string, start = 0): string {
+  #replace(text: string, start = 0, stop = text.length): string {
     let hidden: Uint8Array | undefined;
     for (const form of this.#forms) {
       let end = 0;
@@ -127,12 +132,12 @@ export class Mask {
     }
     let shown = '';
     let from = start;
-    for (let at = hidden?.indexOf(1, from) ?? -1; hidden && at !== -1;) {
+    for (let at = hidden?.indexOf(1, from) ?? -1; hidden && at !== -1 && at < stop;) {
       shown += `${text.slice(from, at)}***`;
       from = hidden.indexOf(0, at);
       at = hidden.indexOf(1, from);
     }
-    return shown + text.slice(from);
+    return shown + text.slice(from, stop);
   }
 }
 

@@ -19,12 +19,15 @@ export class NodeRuntime {
   isAway = false;
   /** While true, new containers end only by SIGKILL. */
   ignoresStopSignal = false;
+  /** If set, new containers cannot be started. */
+  startError: string | undefined;
   /** The result of health checks. */
   health: ExecResult = { code: 0, output: '' };
 
   constructor(clock: FakeClock, memory: MemoryDisk) {
     const program = () => ({
       exec: () => this.health,
+      ...(this.startError && { startError: this.startError }),
       ignoresStopSignal: this.ignoresStopSignal,
     });
     // A power cut ends a mount, so each use takes a new one.

@@ -29,7 +29,8 @@ services:
     deploy: *deploy
   drill:
     <<: *app
-    command: sh -c 'wget -qO- notes_db/rows | grep saved'
+    environment: {SMTP_PASSWORD: Sup3r-smtp}
+    command: sh -c 'echo login $$SMTP_PASSWORD; wget -qO- notes_db/rows | grep saved'
     deploy: {mode: replicated-job, labels: {shoal.drill: "0 0 29 2 *"}}
 networks:
   proxy: {external: true}
@@ -217,6 +218,7 @@ export function copyTests(): void {
     await shoal('backup run notes_data');
     const failed = await drill();
     assert.match(failed.Warning ?? '', /the last drill failed: .*non-zero exit \(1\)/);
+    assert.match(failed.Output?.[0] ?? '', /\| login \*\*\*$/);
     assert.equal(failed.PassedAt, passed.PassedAt);
     const status = await waitFor('the problem', deadlineMs, () => shoal('status', 1));
     assert.match(status, /the last drill failed/);

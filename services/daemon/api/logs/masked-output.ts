@@ -2,8 +2,16 @@
 import type { Mask } from '#lib/text/mask';
 import type { LogEntry } from './types.ts';
 
-/** Clients show only the beginning of a line, far from a secret that this limit may cut. */
-const lineCharsMax = 64 * 1024;
+const shownCharsMax = 64 * 1024;
+/** Also holds the rest of a secret that begins in the shown part. */
+const lineCharsMax = 2 * shownCharsMax;
+
+function masked(lines: string, mask: Mask): string {
+  if (lines.length <= shownCharsMax) return mask.apply(lines);
+  const shown = (line: string): string =>
+    line.length > shownCharsMax ? `${mask.headOf(line, shownCharsMax)}…` : mask.apply(line);
+  return lines.split('\n').map(shown).join('\n');
+}
 
 /** A line may come in many entries, between those of the other stream. */
 export async function* maskedOutput(
@@ -23,7 +31,7 @@ export async function* maskedOutput(
       lines += text.slice(0, end);
       stream.rest = text.slice(end, end + lineCharsMax);
     }
-    if (lines !== '') yield mask.apply(lines);
+    if (lines !== '') yield masked(lines, mask);
   }
-  for (const { rest } of Object.values(streams)) if (rest !== '') yield mask.apply(`${rest}\n`);
+  for (const { rest } of Object.values(streams)) if (rest !== '') yield masked(`${rest}\n`, mask);
 }

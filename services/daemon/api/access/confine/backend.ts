@@ -17,7 +17,7 @@ import { type Control, localView } from '../../routes/cluster/control.ts';
 import { refusal } from '../refusal.ts';
 import { confinedArchive } from './archive.ts';
 import { withoutTokens } from './control.ts';
-import { MaskedSpecs } from './masked-specs.ts';
+import { MaskedSpecs, withoutCommands } from './masked-specs.ts';
 import { notFound, type Scope } from './scope.ts';
 import { seesVolume } from './volumes.ts';
 
@@ -150,6 +150,10 @@ function confinedPluginVolumes(volumes: PluginVolumes, user: Scope['user']): Plu
 
 export function confinedBackend(backend: Backend, scope: Scope, control: Control): Backend {
   const { user } = scope;
+  const shown = <T extends Pick<VolumeInfo, 'options' | 'labels'>>(volume: T): T => ({
+    ...withoutOptions(volume),
+    labels: withoutCommands(user, volume.labels),
+  });
   const refuseBridges = (): never => {
     throw refusal(user, "change a node's bridge networks", 'use --driver overlay');
   };
@@ -165,10 +169,10 @@ export function confinedBackend(backend: Backend, scope: Scope, control: Control
       remove: refuseBridges,
     }),
     volumes: async () =>
-      (await backend.volumes()).filter(({ name }) => seesVolume(user, name)).map(withoutOptions),
+      (await backend.volumes()).filter(({ name }) => seesVolume(user, name)).map(shown),
     localVolumes: replacing(backend.localVolumes, {
       inspect: async (name) => {
-        if (seesVolume(user, name)) return withoutOptions(await backend.localVolumes.inspect(name));
+        if (seesVolume(user, name)) return shown(await backend.localVolumes.inspect(name));
         throw new ShoalError('not_found', `get ${name}: no such volume`);
       },
     }),

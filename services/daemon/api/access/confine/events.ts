@@ -3,6 +3,7 @@
 import { coversStack, stackLabel } from '#model/access/roles';
 import type { UserSpec } from '#proto/gen/swarm';
 import type { ApiEvent } from '../../events/event.ts';
+import { withoutCommands } from './masked-specs.ts';
 import { seesVolume } from './volumes.ts';
 
 /** Other types, such as changes of users, are for admins. */
@@ -34,7 +35,9 @@ function sees(user: UserSpec, { Type, Actor, stack }: ApiEvent): boolean {
 export function eventFor(user: UserSpec | undefined, event: ApiEvent): ApiEvent | undefined {
   if (user === undefined || user.role === 'admin') return event;
   if (!sees(user, event)) return undefined;
+  const Attributes = withoutCommands(user, event.Actor.Attributes);
+  const shown = { ...event, Actor: { ...event.Actor, Attributes } };
   // The command that follows the action may hold a password.
   const action = /^exec_\w+/.exec(event.Action)?.[0];
-  return action === undefined ? event : { ...event, ...{ Action: action, status: action } };
+  return action === undefined ? shown : { ...shown, ...{ Action: action, status: action } };
 }

@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { must } from '#lib/assert';
 import { taskIdLabel } from '#model/base/task-name';
+import { UserSpec } from '#proto/gen/swarm';
 import { makeContainer, workerId } from '../../testing/objects.ts';
 import { named, Site, serviceOf } from '../testing/site.ts';
+import { eventFor } from './events.ts';
 
 const values = /hunter2|swordfish|Sup3r-99/;
 
@@ -38,6 +40,14 @@ test('a viewer reads specs, tasks, containers and processes → masks; an operat
   const listTaskProcesses = async () => ({ titles: [], processes: [{ fields }] });
   backend.agents.set(workerId, { listTaskProcesses } as never);
 
+  const before = { 'shoal.backup.before': 'PGPASSWORD=hunter2 pg_dump' };
+  await backend.localVolumes.create({
+    name: 'shop_data',
+    ownerTaskId: '',
+    labels: before,
+    options: {},
+  });
+
   const vera = await site.user('vera', 'viewer', ['shop']);
   const olga = await site.user('olga', 'operator', ['shop']);
   for (const path of [
@@ -51,12 +61,22 @@ test('a viewer reads specs, tasks, containers and processes → masks; an operat
     '/containers/json',
     '/containers/db/json',
     '/containers/db/top',
+    '/volumes',
+    '/volumes/shop_data',
   ]) {
     const shown = JSON.stringify(await vera.ok(`GET ${path}`));
     assert.doesNotMatch(shown, values, path);
     assert.match(shown, /\*\*\*/, path);
     assert.match(JSON.stringify(await olga.ok(`GET ${path}`)), values, path);
   }
+  const event = {
+    Type: 'container',
+    Action: 'start',
+    stack: 'shop',
+    Actor: { Attributes: Labels },
+  };
+  const seen = eventFor(UserSpec.create({ role: 'viewer' }), event as never);
+  assert.deepEqual(seen?.Actor.Attributes, { 'shoal.ready-cmd': '***' });
   const { Spec } = await vera.ok('GET /services/shop_web');
   assert.deepEqual(Spec.TaskTemplate.ContainerSpec.Env, ['SMTP_PASSWORD=***', 'MODE=a']);
   const stored = must(backend.store.view.task.get(taskId), 'it was created');

@@ -51,6 +51,12 @@ function maskedLabels(labels: Labels, { mask }: Hidden): Labels {
   return Object.fromEntries(entries);
 }
 
+/** Volumes and the events of containers repeat these labels, apart from the spec that has the mask. */
+export function withoutCommands({ role }: Pick<UserSpec, 'role'>, labels: Labels): Labels {
+  const names = role === 'viewer' ? commandLabels.filter((name) => name in labels) : [];
+  return { ...labels, ...Object.fromEntries(names.map((name) => [name, '***'])) };
+}
+
 /** The fields that specs and containers have in common. */
 function maskedProgram(
   { command, args, env, labels }: Pick<ContainerSpec, 'command' | 'args' | 'env' | 'labels'>,

@@ -13,6 +13,7 @@ import {
 } from '#proto/gen/shoal';
 import type { Node } from '#proto/gen/swarm';
 import type { VolumeJson } from '#services/shared/api-types/node';
+import { withoutCommands } from '../../access/confine/masked-specs.ts';
 import { seesVolume } from '../../access/confine/volumes.ts';
 import { type Answer, empty, fileStream, json } from '../../http/answer.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -124,7 +125,8 @@ async function inspect(deps: RouteDeps, request: ApiRequest): Promise<Answer> {
     .inspectVolume({ name }, { signal: request.signal, deadlineMs: controlDeadlineMs });
   if (answer.json === '') throw missing;
   const volume: VolumeJson = JSON.parse(answer.json);
-  const hidden = { Options: null, ...(volume.Driver !== 'local' && { Status: undefined }) };
+  const Labels = user && volume.Labels && withoutCommands(user, volume.Labels);
+  const hidden = { Labels, Options: null, ...(volume.Driver !== 'local' && { Status: undefined }) };
   const place = { NodeID: node.id, Hostname: hostnameOf(node) };
   return json({ ...volume, ...(deps.confinement && hidden), ...place });
 }
