@@ -7,6 +7,7 @@ import { Turns } from '#lib/restic/turns';
 import { beginBackup } from '#manager/data/backups/begin';
 import { restoreConditionsOf } from '#manager/data/backups/conditions';
 import { backupCoverage } from '#manager/data/backups/coverage';
+import { withLeftVolumes } from '#manager/data/backups/left';
 import { checkAfterLoss } from '#manager/data/backups/missing';
 import { omissionsOf } from '#manager/data/backups/omissions';
 import { beginRestore } from '#manager/data/backups/restore/begin';
@@ -58,12 +59,17 @@ export function backupHandlers(deps: ControlDeps): Pick<ControlHandlers, BackupM
     },
     checkBackupTarget: ({ name, check }) =>
       checkTarget(deps, requireId('backup target', name), check),
-    getBackupStatus: async ({ all }) => ({
-      ...(all ? backupCoverage : backupStatus)(deps.store.view, deps.clock.now()),
-      omissions: omissionsOf(deps.store.view),
-      conditions: restoreConditionsOf(deps.store.view),
-      drills: drillStatuses(deps.store.view, deps.clock.now()),
-    }),
+    getBackupStatus: async ({ all }) => {
+      const { view } = deps.store;
+      const status = (all ? backupCoverage : backupStatus)(view, deps.clock.now());
+      return {
+        ...status,
+        volumes: all ? withLeftVolumes(view, status.volumes) : status.volumes,
+        omissions: omissionsOf(view),
+        conditions: restoreConditionsOf(view),
+        drills: drillStatuses(view, deps.clock.now()),
+      };
+    },
     listBackups: (request, { signal }) => listBackups(deps, listings, request, signal),
     runBackup: async (request, { signal }) => {
       return request.volumeName === ''

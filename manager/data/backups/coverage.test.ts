@@ -4,10 +4,12 @@ import { must } from '#lib/assert';
 import { context } from '#manager/control/testing/fixture';
 import { adviceOf } from '#manager/health/problems/advice';
 import { judgeBackups } from '#manager/health/problems/backups';
+import { stackCopies } from '#manager/model/stack-copies';
 import { stackLabel } from '#model/access/roles';
 import { type Labels, settings } from '#model/settings/table';
 import {
   type Service,
+  StackCopy,
   VolumeBackupStatusState as State,
   Task,
   TaskState,
@@ -142,3 +144,25 @@ withTarget('the forecast → names all volumes of a service, worst first', async
     /volume uploads is only on w1 \(no backup\), as is db \(backup: about a minute old\)$/,
   );
 });
+
+withTarget(
+  'no service mounts a volume any more → it lacks a backup until it is removed',
+  async (site) => {
+    const { id } = await deploy(site, 'app', { db: daily, uploads: {} });
+    await site.backUp('db');
+    await site.store.update((tx) => tx.remove('service', id));
+    const omitted = async (): Promise<string[]> =>
+      (await site.control.getBackupStatus({ all: true }, context)).omissions.map(
+        ({ name }) => name,
+      );
+    assert.deepEqual(await states(site), ['uploads MISSING', 'db UNUSED']);
+    assert.deepEqual(await omitted(), ['uploads']);
+    const copy = StackCopy.create({ stack: 'pr' });
+    await site.store.update((tx) => stackCopies.put(tx, 'pr', copy));
+    const ofCopy = await deploy(site, 'pr_app', { pr_files: {} });
+    await site.store.update((tx) => tx.remove('service', ofCopy.id));
+    assert.deepEqual(await omitted(), ['uploads']);
+    await site.describe('w1', { volumes: [] });
+    assert.deepEqual(await omitted(), []);
+  },
+);

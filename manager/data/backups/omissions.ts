@@ -12,6 +12,7 @@ import type { Service } from '#proto/gen/swarm';
 import { type BackupOmission, BackupOmissionKind as Kind, MountType } from '#proto/gen/swarm';
 import { placeKey, serviceName } from './configured.ts';
 import { neededImages } from './images/plan.ts';
+import { leftVolumes } from './left.ts';
 import { needsBackup } from './needs.ts';
 import { isOwned } from './status.ts';
 
@@ -30,10 +31,14 @@ function volumes(view: ReadTx): BackupOmission[] {
   const backedUp = trackedVolumes.all(view).filter(({ lastBackup }) => lastBackup);
   const keys = new Set(backedUp.map(placeKey));
   const blocked = new BlockedVolumes(view);
-  return serviceVolumes(view)
+  const mounted = serviceVolumes(view)
     .filter((volume) => isOwned(view, blocked, volume))
-    .filter((volume) => !keys.has(placeKey(volume)) && needsBackup(volume))
-    .map(({ name, hostname }) => ({ kind: Kind.VOLUME, name, place: hostname }));
+    .filter((volume) => !keys.has(placeKey(volume)) && needsBackup(volume));
+  return [...mounted, ...leftVolumes(view)].map(({ name, hostname }) => ({
+    kind: Kind.VOLUME,
+    name,
+    place: hostname,
+  }));
 }
 
 function originals(view: ReadTx): Service[] {

@@ -14,6 +14,7 @@ import type {
   VolumeBackupJson,
 } from '#services/shared/api-types/backups';
 import { secondsText } from '#services/shared/service-spec/copy-text';
+import { omissionText } from '#services/shared/service-spec/omission-text';
 import type { ChoiceFlags } from '#services/workflows/volume-operations/restore';
 import { backupId, backupTime } from '#services/workflows/volume-operations/text';
 import type { ShoalCommand } from '../../command.ts';
@@ -124,22 +125,6 @@ function drillColumns(nowMs: number): readonly Column<DrillJson>[] {
   ];
 }
 
-type OmissionJson = NonNullable<BackupStatusJson['Omissions']>[number];
-
-function omissionText({ Kind, Name, Place }: OmissionJson): string {
-  const image = `image ${normalImageName(Name.split('@')[0] ?? '')}`;
-  const texts = {
-    volume: `volume ${Name} on ${Place}: it has no backup`,
-    image: `${image}: it is not saved yet, which "shoal backup run --state" does`,
-    'unpinned-image': `${image}: its service has no digest, so load it again after a restore`,
-    'private-image': `${image}: it is not saved, so a restore needs a valid login at its registry`,
-    bind: `the path ${Name} of service ${Place}: bind mounts get no backup`,
-    'plugin-volume': `volume ${Name} of service ${Place}: its plugin keeps the data`,
-    'anonymous-volume': `the files in ${Name} of service ${Place}: anonymous volumes get no backup, so mount a named one there`,
-  };
-  return visible(texts[Kind]);
-}
-
 async function status(context: Context, flags: ListOptions): Promise<void> {
   const {
     Volumes,
@@ -166,7 +151,9 @@ async function status(context: Context, flags: ListOptions): Promise<void> {
     }
   }
   if (Omissions.length > 0 && !isForScript) {
-    const lines = Omissions.map((one) => `  ${omissionText(one)}\n`);
+    const lines = Omissions.map(
+      (one) => `  ${visible(omissionText(one, normalImageName(one.Name.split('@')[0] ?? '')))}\n`,
+    );
     context.note(`A restore would not bring back:\n${lines.join('')}`);
   }
   if (Conditions.length > 0 && !isForScript) {
