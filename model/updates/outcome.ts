@@ -143,7 +143,7 @@ export function lastWorkingRevision(
 /** Also says which revisions the user can name. */
 function whyNoRollback(service: Service, revisions: readonly ServiceRevision[]): string {
   const name = service.spec?.annotations?.name;
-  const what = `service ${name} does not have a previous spec`;
+  const what = `service ${name} has no revision to roll back to`;
   const skipped = previousRevisionOf(service, revisions) ?? revisions.at(-2);
   // Docker's text has the id.
   if (!skipped) return `service ${service.id} does not have a previous spec: it was never updated`;

@@ -198,7 +198,8 @@ test('a second rollback, and older revisions have worked, too → the advice nam
   await cluster.run(3_000);
   await cluster.rollBack();
   assert.equal(await rolledBack(cluster), '2 app:2');
-  const message = 'revision 3 has failed. "shoal service history web" lists its revisions';
+  const message =
+    'web has no revision to roll back to: revision 3 has failed. "shoal service history web" lists its revisions';
   await assert.rejects(cluster.rollBack(), errorWith('failed_precondition', message));
 });
 
