@@ -3,11 +3,15 @@
 import { humanDuration } from '#lib/text/human-duration';
 import type { CopyJson } from '../api-types/copies.ts';
 
+const dayMs = 86_400_000;
+
 /** Completes "it expires". */
 export function expiryText({ Phase, Drill, ExpiresAt }: CopyJson, nowMs: number): string {
   if (Phase === 'removing') return 'now (removing)';
   if (Drill) return 'after its drill';
-  const left = `in ${secondsText((Date.parse(ExpiresAt) - nowMs) / 1_000)}`;
+  const leftMs = Date.parse(ExpiresAt) - nowMs;
+  // `humanDuration` rounds days down, and has no days beyond two weeks.
+  const left = `in ${leftMs >= 2 * dayMs ? `${Math.round(leftMs / dayMs)} days` : secondsText(leftMs / 1_000)}`;
   return Phase === 'ready' ? left : `${left} (${Phase})`;
 }
 
