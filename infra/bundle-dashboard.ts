@@ -6,7 +6,7 @@ import { build } from 'esbuild';
 import { type Inputs, inputsOf } from './bundle-options.ts';
 
 /** Of all scripts together, compressed. The build fails above it. */
-const scriptBytesMax = 162_000;
+const scriptBytesMax = 164_000;
 
 export interface DashboardBundle {
   /** Compressed contents by name. The page is last, because it refers to the others. */

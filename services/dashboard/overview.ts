@@ -59,6 +59,10 @@ export interface ServiceRow extends StackedRow {
   readonly PrimaryID?: string;
   /** Why the service does not follow the tag of its image, if it should. */
   readonly FollowProblem?: string;
+  /** Its stack is a copy of another. */
+  readonly InCopy?: true;
+  /** The job gets no task: each run is a drill in a copy of its stack. */
+  readonly IsDrill?: true;
   /** Set while a takeover has not moved the service to Shoal. */
   readonly RunsInDocker?: true;
 }

@@ -4,10 +4,18 @@ import { must } from '#lib/assert';
 import type { VolumeBackupJson } from '#services/shared/api-types/backups';
 import type { EventJson } from '#services/shared/api-types/cluster';
 import { problem } from '../testing/rows.ts';
-import { leftOutOf, sortedVolumes, volumeBackupHealth, volumesOfServices } from './backups.ts';
+import {
+  leftOutOf,
+  omissionHealth,
+  omittedMounts,
+  sortedVolumes,
+  volumeBackupHealth,
+  volumesOfServices,
+} from './backups.ts';
 import { Cluster } from './cluster.ts';
 import { eventText } from './events.ts';
 import { ProblemList } from './problems.ts';
+import { volumesOfStack } from './volumes.ts';
 
 function volume(Name: string, ms: number, more: Partial<VolumeBackupJson> = {}): VolumeBackupJson {
   const LastBackup = { ID: 'b1', Target: 'nas', Time: new Date(ms).toISOString() };
@@ -50,6 +58,28 @@ test('backups: one of a task with four volumes → names the one that it lacks, 
     leftOutOf(db, volumes).map(({ Name }) => Name),
     ['uploads'],
   );
+});
+
+test('backups: a volume of a stack that no service mounts has none → it is the worst', () => {
+  const left = {
+    ...must(volumes[4], 'it is listed'),
+    Name: 'shop_left',
+    State: 'missing',
+  } as const;
+  const all = [...volumes, { ...left, Services: [] }];
+  assert.deepEqual(shown(volumesOfStack(new Cluster(), 'shop', all)), ['shop_left warn']);
+});
+
+test('backups: files in an anonymous volume, or a bind mount → never green', () => {
+  const omissions = [
+    { Kind: 'anonymous-volume', Name: '/u', Place: 'web' },
+    { Kind: 'bind', Name: '/srv', Place: 'db' },
+  ] as const;
+  const healths = ['web', 'db', 'cache'].map((Name) =>
+    omissionHealth({ label: 'Backed up', tone: 'good' }, omittedMounts(omissions, [{ Name }])),
+  );
+  const label = 'Partly backed up';
+  assert.deepEqual(healths, [{ label, tone: 'warn' }, { label, tone: 'idle' }, undefined]);
 });
 
 test('events: a move that has failed → its nodes and the reason', () => {

@@ -5,6 +5,7 @@ import type {
   VolumeBackupJson,
 } from '#services/shared/api-types/backups';
 import type { OperationJson } from '#services/shared/api-types/volume-operations';
+import type { OmissionJson } from '#services/shared/service-spec/omission-text';
 import type { ServiceRow } from '../overview.ts';
 import { type ProblemList, worstHealth } from './problems.ts';
 import { capitalized } from './text.ts';
@@ -71,6 +72,28 @@ export function volumesOfServices(
   return volumes.filter(({ ServiceName = '', Services = [ServiceName] }) =>
     Services.some((name) => names.has(name)),
   );
+}
+
+/** What the services keep outside their named volumes. No backup has it. */
+export function omittedMounts(
+  omissions: readonly OmissionJson[],
+  services: readonly Pick<ServiceRow, 'Name'>[],
+): OmissionJson[] {
+  const names = new Set(services.map(({ Name }) => Name));
+  return omissions.filter(({ Kind, Place = '' }) => Kind !== 'volume' && names.has(Place));
+}
+
+/**
+ * Replaces the state of the worst volume unless that is amber or red. Users back up bind mounts and
+ * the volumes of plugins in their own way.
+ */
+export function omissionHealth(
+  worst: Health | undefined,
+  mounts: readonly OmissionJson[],
+): Health | undefined {
+  if (mounts.length === 0 || worst?.tone === 'warn' || worst?.tone === 'bad') return undefined;
+  const tone = mounts.some(({ Kind }) => Kind === 'anonymous-volume') ? 'warn' : 'idle';
+  return { label: worst?.tone === 'good' ? 'Partly backed up' : 'Not backed up', tone };
 }
 
 /** The other volumes of its services on its node that need backups, and that its backup lacks. */

@@ -16,10 +16,14 @@ export interface LogLine extends TextLine {
   readonly isError: boolean;
   /** It is no output of a task, but says what the answer lacks. */
   readonly isNote: boolean;
+  /** How many lines the API counts for it. */
+  readonly pieces: number;
 }
 
-/** Longer lines are cut, because their layout would stall the page. */
-export const lineCharsMax = 4_000;
+/** Nodes send a longer line in pieces of this size. */
+const pieceBytes = 16 * 1024;
+/** The rest of a longer line becomes another line. */
+const piecesMax = 16;
 /** Output of a terminal that has no line end, such as a progress bar, is shown at this size. */
 const unfinishedBytesMax = 64 * 1024;
 const headerBytes = 8;
@@ -28,13 +32,19 @@ const newline = 10;
 const escapeSequence = /\x1b\[[\d;?]{0,64}[A-Za-z]/g;
 
 export function plainLine(line: string): string {
-  const text = line.replace(escapeSequence, '').trimEnd();
-  return text.length > lineCharsMax ? `${text.slice(0, lineCharsMax)}…` : text;
+  return line.replace(escapeSequence, '').trimEnd();
+}
+
+interface Unfinished {
+  readonly decoder: TextDecoder;
+  readonly line: LogLine;
 }
 
 export class LogParser {
   readonly #isFramed: boolean;
   readonly #decoder = new TextDecoder();
+  /** By task and stream. Lines of others may come between the pieces. */
+  readonly #unfinished = new Map<string, Unfinished>();
   #rest = new Uint8Array();
   #count = 0;
 
@@ -49,12 +59,22 @@ export class LogParser {
     bytes.set(chunk, this.#rest.length);
     const lines: LogLine[] = [];
     for (let end = this.#endOf(bytes); end > 0; end = this.#endOf(bytes)) {
-      const text = this.#decoder.decode(bytes.subarray(this.#isFramed ? headerBytes : 0, end));
-      lines.push(this.#parse(text, this.#isFramed && bytes[0] !== 1));
+      const piece = bytes.subarray(this.#isFramed ? headerBytes : 0, end);
+      const line = this.#parse(piece, this.#isFramed && bytes[0] !== 1);
+      if (line !== undefined) lines.push(line);
       bytes = bytes.subarray(end);
     }
     this.#rest = bytes;
     return lines;
+  }
+
+  /** Call at the end of the answer. Returns the lines whose last piece is missing. */
+  end(): LogLine[] {
+    return [...this.#unfinished.values()].map(({ line }) => this.#finished(line));
+  }
+
+  #finished(line: LogLine): LogLine {
+    return { ...line, number: this.#count++, text: plainLine(line.text) };
   }
 
   /** Zero if the first line is incomplete. */
@@ -66,20 +86,49 @@ export class LogParser {
     return end <= bytes.length ? end : 0;
   }
 
-  #parse(line: string, isError: boolean): LogLine {
-    const [prefix = '', time = '', details = ''] = /^(\d\S+) (com\.docker\S+) /.exec(line) ?? [];
+  /** Undefined if the line goes on in a later piece. */
+  #parse(piece: Uint8Array, isError: boolean): LogLine | undefined {
+    const head = this.#decoder.decode(piece);
+    const [prefix = '', time = '', details = ''] = /^(\d\S+) (com\.docker\S+) /.exec(head) ?? [];
     const values = new URLSearchParams(details.replaceAll(',', '&'));
     const detail = (name: string): string => values.get(`com.docker.swarm.${name}`) ?? '';
     const service = detail('service.name');
-    return {
-      number: this.#count++,
+    const key = `${detail('task.id')} ${isError}`;
+    const before = this.#unfinished.get(key);
+    // The prefix is ASCII.
+    const data = piece.subarray(prefix.length);
+    const pieces = (before?.line.pieces ?? 0) + 1;
+    const goesOn = data.length === pieceBytes && data.at(-1) !== newline && pieces < piecesMax;
+    const decoder = before?.decoder ?? (goesOn ? new TextDecoder() : undefined);
+    const text = decoder?.decode(data, { stream: goesOn }) ?? head.slice(prefix.length);
+    const first = before?.line ?? {
+      number: 0,
       time,
       timeMs: Date.parse(time),
       taskId: detail('task.id'),
       source: service && `${service}.${Number(detail('task.slot')) || detail('node.name')}`,
       isError,
       isNote: detail('note') === '1',
-      text: plainLine(line.slice(prefix.length)),
+      text: '',
     };
+    const line = { ...first, pieces, text: first.text + text };
+    this.#unfinished.delete(key);
+    if (!goesOn || decoder === undefined) return this.#finished(line);
+    this.#unfinished.set(key, { decoder, line });
+    return undefined;
   }
+}
+
+/** The last lines within both limits. */
+export function lastLines<T extends TextLine>(
+  lines: readonly T[],
+  linesMax: number,
+  charsMax: number,
+): T[] {
+  let left = charsMax;
+  const tooOld = lines.findLastIndex(({ text }) => {
+    left -= text.length;
+    return left < 0;
+  });
+  return lines.slice(Math.max(tooOld + 1, lines.length - linesMax));
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { frame } from '#services/daemon/api/http/frames';
+import { excerptOf, piecesOf } from './excerpt.ts';
 import { type LogLine, LogParser } from './log-parser.ts';
 import {
   addressOf,
@@ -8,17 +9,17 @@ import {
   earlierSearch,
   foundLinesMax,
   nothingFound,
-  piecesOf,
   type Search,
   searchOf,
   shownLines,
   stepsOf,
   withLines,
 } from './log-search.ts';
+import { matches } from './text.ts';
 
 const dayMs = 86_400_000;
 const unset = { untilMs: undefined, skip: undefined, at: undefined };
-const search: Search = { text: 'a+b & #c?/%', period: '3d', ...unset };
+const search: Search = { text: 'a+b&#c?/%', period: '3d', ...unset };
 
 function line(timeMs: number, text = '', details = 'task.id=t1'): LogLine {
   const named = details.replaceAll(/(^|,)/g, '$1com.docker.swarm.');
@@ -52,6 +53,34 @@ test('log search: a text and a period → asks the nodes, also for earlier tasks
       'ignore-case': '1',
     },
   ]);
+});
+
+test('log search: pasted white space, and words that are apart → the lines that Live shows', () => {
+  const lines = ['GET /a id-42 (500)', '(500) ID-42', 'id-42', 'other (500)'];
+  for (const text of [' id-42\t', 'id-42  (500)', '\u00a0(500)\tget ']) {
+    const [{ grep = '', regexp } = {}] = queriesOf({ ...search, text });
+    const pattern = new RegExp(regexp ? grep : RegExp.escape(grep), 'i');
+    const found = lines.filter((one) => pattern.test(one));
+    assert.deepEqual(
+      found,
+      lines.filter((one) => matches(text, one)),
+    );
+    assert.ok(found.length > 0, text);
+  }
+});
+
+test('log search: long lines fill the tail of a task → there are more', () => {
+  assert.equal(withLines(nothingFound, [{ ...line(1), pieces: 4 }], 3).hasMore, true);
+});
+
+test('excerpt: a match anywhere in a long line → it stays in sight', () => {
+  for (let at = 0; at <= 3_000; at += 37) {
+    const text = `${'x'.repeat(at)}Id-42${'y'.repeat(3_000 - at)}"error":"boom"${'z'.repeat(at)}`;
+    const shown = excerptOf(text, ['"error":', 'id-42', 'absent'], 300);
+    assert.match(shown, /Id-42.*"error":"boom"/);
+    assert.ok(shown.length < 320);
+  }
+  assert.equal(excerptOf('start and its end', [], 10), 'start … s end');
 });
 
 test('log search: a slow node, and too many lines → the newest of all', () => {
@@ -90,8 +119,8 @@ test('log search: a task that the swarm no longer lists → named by its details
 });
 
 test('log search: marks → plain text in any case, of a bounded number, and nothing is lost', () => {
-  assert.deepEqual(piecesOf('İ (A+b) aab (a+B)', '(a+b)'), ['İ ', '(A+b)', ' aab ', '(a+B)', '']);
-  const pieces = piecesOf('x-'.repeat(2_000), 'x');
+  assert.deepEqual(piecesOf('İ (A+b) aab (a+B)', ['(a+b)']), ['İ ', '(A+b)', ' aab ', '(a+B)', '']);
+  const pieces = piecesOf('x-'.repeat(2_000), ['x']);
   assert.ok(pieces.length < 50 && pieces.every((piece, at) => (piece === 'x') === (at % 2 === 1)));
   assert.equal(pieces.join(''), 'x-'.repeat(2_000));
 });

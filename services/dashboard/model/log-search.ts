@@ -1,5 +1,7 @@
 /** A search in the logs that the nodes keep: its address, its requests and the lines to show. */
+import { literal } from './excerpt.ts';
 import type { LogLine } from './log-parser.ts';
+import { wordsOf } from './text.ts';
 
 const hourMs = 3_600_000;
 
@@ -19,8 +21,6 @@ export const foundLinesMax = 200;
 export const aroundLines = 100;
 /** The API selects by milliseconds, and one write of a task may have many lines. */
 const sameTimeLinesMax = 5_000;
-/** A single letter would otherwise make thousands of elements in each line. */
-const marksMax = 20;
 
 export interface Search {
   /** Empty for all lines. */
@@ -44,7 +44,7 @@ export function searchOf(query: URLSearchParams): Search | undefined {
   };
   const [at, skip] = [query.get('at') ?? '', numberOf('skip')];
   return {
-    text: text ?? '',
+    text: text?.trim() ?? '',
     period: periods.has(period) ? period : defaultPeriod,
     untilMs: numberOf('until'),
     skip: skip && Math.min(skip, sameTimeLinesMax),
@@ -81,6 +81,15 @@ export interface Step {
   isEnough?(found: Found): boolean;
 }
 
+/** As under Live, a line must have all words, in any order. */
+function grepOf(text: string): Readonly<Record<string, string | number>> {
+  const [grep, ...others] = wordsOf(text);
+  if (grep === undefined) return {};
+  if (others.length === 0) return { grep, 'ignore-case': 1 };
+  const conditions = [grep, ...others].map((word) => `(?=[^]*?${literal(word)})`);
+  return { grep: `^${conditions.join('')}`, regexp: 1, 'ignore-case': 1 };
+}
+
 export function stepsOf(search: Search, nowMs: number): readonly Step[] {
   const { text, period, untilMs, skip = 0, at } = search;
   const between = (fromMs: number, toMs: number | undefined, more = {}): string =>
@@ -95,7 +104,7 @@ export function stepsOf(search: Search, nowMs: number): readonly Step[] {
     const keptMax = foundLinesMax + skip;
     const sinceMs = nowMs - (periods.get(period)?.[1] ?? 0);
     // One more than is shown tells whether there are more.
-    const selection = { tail: keptMax + 1, ...(text && { grep: text, 'ignore-case': 1 }) };
+    const selection = { tail: keptMax + 1, ...grepOf(text) };
     return [{ query: between(sinceMs, untilMs, selection), keptMax }];
   }
   const atMs = Date.parse(at);
@@ -116,10 +125,13 @@ export function withLines(found: Found, added: readonly LogLine[], keptMax: numb
   const lines = found.lines
     .concat(added.filter(({ isNote }) => !isNote))
     .sort((a, b) => (a.time < b.time ? -1 : Number(a.time > b.time)));
+  // The tail of a task counts each piece of a long line.
+  const pieces = new Map<string, number>();
+  for (const line of lines) pieces.set(line.taskId, (pieces.get(line.taskId) ?? 0) + line.pieces);
   return {
     lines: lines.slice(-keptMax),
     notes: [...new Set([...found.notes, ...notes])],
-    hasMore: found.hasMore || lines.length > keptMax,
+    hasMore: found.hasMore || Math.max(lines.length, ...pieces.values()) > keptMax,
   };
 }
 
@@ -129,15 +141,6 @@ export function earlierSearch(search: Search, { lines }: Found): Search {
   const skip = lines.filter(({ timeMs }) => timeMs === untilMs).length;
   if (skip > sameTimeLinesMax) return { ...search, untilMs: untilMs - 1, skip: undefined };
   return { ...search, untilMs, skip };
-}
-
-/** Splits a line so that the pieces with an odd index are `text`, in any case. */
-export function piecesOf(line: string, text: string): readonly string[] {
-  if (text === '') return [line];
-  const pattern = new RegExp(`(${text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')})`, 'iu');
-  const pieces = line.split(pattern, 2 * marksMax);
-  const rest = line.slice(pieces.join('').length);
-  return rest === '' ? pieces : [...pieces, rest];
 }
 
 export function shownLines({ skip = 0, at }: Search, { lines }: Found): readonly LogLine[] {

@@ -9,7 +9,7 @@ import { byId, nodeRow, problem, serviceRow, taskRow } from '../testing/rows.ts'
 import { Cluster } from './cluster.ts';
 import { eventText, objectName } from './events.ts';
 import { serviceHealth, swarmState } from './health.ts';
-import { LogParser, lineCharsMax } from './log-parser.ts';
+import { LogParser, lastLines } from './log-parser.ts';
 import { crashedTaskOf, isPresent, moveText, sideText } from './tasks.ts';
 import { ageText, bytesText, shortImage } from './text.ts';
 import { chartsOf, currentUse, usagePoint } from './usage.ts';
@@ -132,17 +132,38 @@ describe('dashboard: log parser', () => {
         assert.deepEqual(
           [...parser.push(bytes.subarray(0, cut)), ...parser.push(bytes.subarray(cut))],
           [
-            { ...common, number: 0, isError: false, text: '  größe 日本' },
-            { ...common, number: 1, isError: isFramed, text: 'red' },
+            { ...common, pieces: 1, number: 0, isError: false, text: '  größe 日本' },
+            { ...common, pieces: 1, number: 1, isError: isFramed, text: 'red' },
           ],
         );
       }
     });
   }
 
-  it('a line without an end → cut and shown', () => {
+  it('a line without an end → shown', () => {
     const [first] = new LogParser(false).push(Buffer.alloc(100_000, 'x'));
-    assert.equal(first?.text, `${'x'.repeat(lineCharsMax)}…`);
+    assert.equal(first?.text, 'x'.repeat(100_000));
+  });
+
+  it('a line in three pieces, and another between them → two lines', () => {
+    const text = `x${'ö'.repeat(22_000)} id-42`;
+    const bytes = Buffer.from(`${text}\n`);
+    const piece = (task: string, data: Uint8Array): Uint8Array => {
+      const prefix = `2027-01-01T00:00:00Z com.docker.swarm.task.id=${task} `;
+      return frame('stdout', Buffer.concat([Buffer.from(prefix), data]));
+    };
+    const [first, second, third] = [0, 1, 2].map((at) =>
+      piece('a', bytes.subarray(at * 16_384, (at + 1) * 16_384)),
+    ) as [Uint8Array, Uint8Array, Uint8Array];
+    const parser = new LogParser(true);
+    const all = [first, piece('b', Buffer.from('other\n')), second, third, first];
+    const lines = [...parser.push(Buffer.concat(all)), ...parser.end()];
+    assert.deepEqual(
+      lines.map(({ pieces }) => pieces),
+      [1, 3, 1],
+    );
+    assert.equal(lines[1]?.text, text);
+    assert.deepEqual(lastLines(lines, 5, 10_000), lines.slice(2));
   });
 });
 

@@ -63,12 +63,13 @@ export function shortImage(image: string): string {
   return name.replace(/:latest$/, '').replace(/^([^:]{10})[^:]{2,}:/, '$1…:');
 }
 
+export function wordsOf(query: string): string[] {
+  return query.split(/\s+/).filter(Boolean);
+}
+
 /** Whether every word of the query occurs in one of the fields, ignoring case. */
 export function matches(query: string, ...fields: readonly string[]): boolean {
   if (query === '') return true;
   const text = fields.join(' ').toLowerCase();
-  return query
-    .toLowerCase()
-    .split(' ')
-    .every((word) => text.includes(word));
+  return wordsOf(query.toLowerCase()).every((word) => text.includes(word));
 }

@@ -98,6 +98,16 @@ export function isOfStack(stack: string, name: string, users: readonly ServiceRo
   return users.some(({ Stack }) => Stack === stack);
 }
 
+/** For both the head of a stack's page and its tab. */
+export function volumesOfStack<T extends Place>(
+  cluster: Cluster,
+  stack: string,
+  volumes: readonly T[],
+): T[] {
+  const usersOf = volumeUsers(cluster);
+  return volumes.filter((one) => isOfStack(stack, one.Name, usersOf(one)));
+}
+
 export function isOpen({ EndedAt }: OperationJson): boolean {
   return EndedAt === undefined;
 }

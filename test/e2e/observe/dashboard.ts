@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, it } from 'node:test';
 import type { Browser, Locator, Page } from 'playwright-core';
-import { problem } from '#services/dashboard/testing/rows';
+import { problem, serviceRow } from '#services/dashboard/testing/rows';
 import { launchBrowser } from '#test/support/browser';
 import { long } from '../support/long.ts';
 import { lab } from '../support/small-lab.ts';
@@ -241,7 +241,7 @@ export function dashboardTests(): void {
     await see(/Memory \d+%/, '[aria-label=m1]');
   });
 
-  it('a rollback would leave a volume behind → it is named, and needs a second click', async () => {
+  it('a rollback would leave a volume behind → it is named, and needs a deliberate second click', async () => {
     const update = 'service update -d --mount-add src=shop_rows,dst=/rows shop_web';
     await lab.mustDocker('m1', ...update.split(' '));
     await waitFor('the volume', deadlineMs, async () =>
@@ -250,8 +250,10 @@ export function dashboardTests(): void {
     await goTo('shop_web');
     await button('Roll back').click();
     await see('shop_rows', 'dialog .changes');
-    await page.locator('dialog [type=submit]').click();
+    await page.locator('dialog [type=submit]').press('Enter');
     await see('no longer mounts volume shop_rows', 'dialog');
+    await see('Cancel', 'dialog footer:has([type=button]:focus)');
+    await page.locator('dialog [type=submit]').dispatchEvent('click', { detail: 2 });
     assert.match(
       await lab.mustDocker('m1', 'service', 'inspect', '--pretty', 'shop_web'),
       /shop_rows/,
@@ -332,6 +334,59 @@ export function dashboardTests(): void {
     await see(/row 300.*größe.*next/, 'body');
     await search('x'.repeat(1_001));
     await see('The search has failed', '[role=status]');
+  });
+
+  it('a line of 44 KB has two words far apart → one match, with both in sight, that opens', async () => {
+    await lab.mustDocker(
+      'm1',
+      ...'service create -d --name past_web --label com.docker.stack.namespace=past'.split(' '),
+      ...'--stop-signal KILL busybox sh -c'.split(' '),
+      `printf 'begin %05000d id-42 %39000d (late) end\\n' 0 0 | tr ' ' .; sleep 3600`,
+    );
+    await open('stacks/past/logs');
+    await see('(late)', '[role=log]');
+    await open('stacks/past/logs?last=1h');
+    await search(' (LATE)\tid-42 ');
+    await see('1 matching line in the last hour', '[role=status]');
+    assert.deepEqual(await page.locator('.line mark').allTextContents(), ['id-42', '(late)']);
+    await page.getByRole('button', { name: /Show all 44,0\d\d characters/ }).click();
+    await see(/0{5000}/, '[role=log]');
+    await lab.mustDocker('m1', 'service', 'rm', 'past_web');
+  });
+
+  it('a drill has failed, and a copy crashes → the result has its lines, and the copy a mark', async () => {
+    const service = {
+      check: serviceRow('check', { IsDrill: true, Mode: 'replicated-job' }),
+      web: serviceRow('web', { InCopy: true, Stack: 'pr', Volumes: ['pr_db'] }),
+    };
+    const Managers = { Leader: 'n', Unreachable: [], Problem: '' };
+    const body = `${JSON.stringify({ Rows: { service }, Synced: true, Managers })}\n`;
+    const Drills = [{ Service: 'check', Warning: 'it failed', Output: ['one', 'two'] }];
+    const Problems = [problem('crash-loop', 'service web', { ServiceID: 'web', Stack: 'pr' })];
+    const Volumes = [
+      { Name: 'pr_db', NodeID: 'n', Hostname: 'n', NodeState: 'ready', Driver: 'local' },
+    ];
+    const copy = { Stack: 'pr', Source: 'shop', Phase: 'ready', ExpiresAt: '2099-06-15T12:00:00Z' };
+    const json = { Targets: [], Volumes: [], Drills };
+    await page.route(/v1\/overview/, (route) => route.fulfill({ body }));
+    await page.route(/backups\/status/, (route) => route.fulfill({ json }));
+    await page.route(/only=problems/, (route) => route.fulfill({ json: { Problems } }));
+    await page.route(/v1\/volumes$/, (route) => route.fulfill({ json: { Volumes } }));
+    await page.route(/v1\/copies/, (route) => route.fulfill({ json: [copy] }));
+    await open('services/check');
+    await page.reload();
+    await see('a drill, which runs in a copy');
+    assert.equal(await page.locator('pre').textContent(), 'one\ntwo');
+    await section('Services');
+    await see('copy', 'tr:has-text("web") .copy-mark');
+    await section('Volumes');
+    await see('copy', 'tr:has-text("pr_db") .copy-mark');
+    await open('services/web');
+    await see(/expires in .* Jun 2099/);
+    await see('copy', '[data-kind=crash-loop] .copy-mark');
+    await page.unrouteAll();
+    await open('stacks/past/logs?last=1h');
+    await page.reload();
   });
 
   it('a search hangs → the next cancels it; a note → shown although nothing matches', async () => {

@@ -13,6 +13,7 @@ import {
   ContainerSpec,
   Node,
   NodeDescription,
+  ReplicatedJob,
   Service,
   ServiceSpec,
   TaskSpec,
@@ -27,7 +28,7 @@ import { makeTask, managerId, webSpec } from '../testing/objects.ts';
 import { runPending } from '../testing/reading.ts';
 import { Backlog } from './backlog.ts';
 import { coalesceMs, managersMs, overviewFeed, rowsPerMessageMax } from './feed.ts';
-import type { StackFilter } from './rows.ts';
+import { rowOf, type StackFilter } from './rows.ts';
 
 function putService(tx: WriteTx, id: string, stack = '', image = 'web:1'): Service {
   const old = tx.service.get(id);
@@ -48,6 +49,23 @@ function deliver(backlog: Backlog, view: ReadTx, cluster: Cluster, count = Infin
 }
 
 describe('overview backlog', () => {
+  it('the job of a drill, and its namesake in a copy → their rows say so', async () => {
+    const store = createTestStore();
+    await store.update((tx) => {
+      for (const copyId of ['', 'c1']) {
+        const annotations = Annotations.create({
+          name: `j${copyId}`,
+          labels: { 'shoal.drill': '@daily' },
+        });
+        const spec = ServiceSpec.create({ annotations, replicatedJob: ReplicatedJob.create() });
+        tx.create('service', Service.create({ id: annotations.name, spec, copyId }));
+      }
+    });
+    const [job, copy] = ['j', 'jc1'].map((id) => rowOf(store.view, 'service', id, () => true));
+    assert.deepEqual([job?.IsDrill, job?.InCopy], [true, undefined]);
+    assert.deepEqual([copy?.IsDrill, copy?.InCopy], [undefined, true]);
+  });
+
   it('any changes, read at any pace → the client ends with the picture of a new client', async () => {
     const step = fc.record({
       action: fc.constantFrom('service', 'task', 'task', 'remove task', 'remove service'),

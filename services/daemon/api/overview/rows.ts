@@ -14,7 +14,7 @@ import { primaryIdOf } from '#model/probes/primary';
 import { isUnready } from '#model/probes/ready';
 import { messagesOf } from '#model/reasons/lacks';
 import { desiredReplicas } from '#model/scaling/replicas';
-import { nextDueMs } from '#model/schedule/status';
+import { nextDueMs, runsInCopies } from '#model/schedule/status';
 import { timesIn } from '#model/schedule/times';
 import { serviceModeOf } from '#model/service/defaults';
 import { hasFinishedWork } from '#model/service/finished-work';
@@ -137,6 +137,8 @@ function serviceRow(service: Service): ServiceRow {
     ...ifSet('Release', releaseJson(service)),
     ...ifSet('PrimaryID', primaryIdOf(service)),
     ...ifSet('FollowProblem', followStatusOf(service)?.problem),
+    ...(service.copyId === '' ? {} : { InCopy: true }),
+    ...(runsInCopies(service) ? { IsDrill: true } : {}),
     ...(service.runsInDocker ? { RunsInDocker: true } : {}),
   };
 }

@@ -8,7 +8,7 @@ import { counted, numberText, withoutDigest } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { Filter, PageHead } from '../parts/layout.tsx';
-import { Badge, type OfServices, Progress } from '../parts/status.tsx';
+import { Badge, CopyMark, type OfServices, Progress } from '../parts/status.tsx';
 import { Picture } from './picture.tsx';
 import { NoServices } from './services.tsx';
 
@@ -93,6 +93,7 @@ export function Attention({ services }: OfServices): VNode | null {
           <a class="name" href={href('services', service.Name)}>
             {service.Name}
           </a>
+          {service.InCopy && <CopyMark />}
           <span class="muted clip">
             {problems.ofService(service.ID)[0]?.Cause ??
               (health.error || withoutDigest(service.Image))}

@@ -91,7 +91,7 @@ function AvailabilityDialog({
 
 export function NodePage({ id }: { readonly id: string }): VNode {
   const { cluster, user } = useLive();
-  const volumes = useBackups();
+  const volumes = useBackups().Volumes;
   const node = cluster.rows.node.get(id);
   if (node === undefined) return <NotFound what={`node "${id}"`} />;
   const offered = choices.filter(

@@ -7,7 +7,7 @@ import type { ServiceRow } from '../../overview.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { Empty, Filter, PageHead } from '../parts/layout.tsx';
-import { Badge, type OfServices, Progress } from '../parts/status.tsx';
+import { Badge, CopyMark, type OfServices, Progress } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
 import { RouteLinks } from './routes.tsx';
 
@@ -66,6 +66,7 @@ export function ServiceTable({ services }: OfServices): VNode {
             <a class="name" href={href('services', service.Name)}>
               {service.Name}
             </a>
+            {service.InCopy && <CopyMark />}
             <p class="detail">{modeText(service)}</p>
           </div>
         ),

@@ -5,15 +5,17 @@ import { useState } from 'preact/hooks';
 import type { BackupStatusJson, BackupTargetJson } from '#services/shared/api-types/backups';
 import type { NodeVolumeJson } from '#services/shared/api-types/node';
 import type { OperationJson } from '#services/shared/api-types/volume-operations';
-import { operationHealth, targetHealth } from '../../model/backups.ts';
+import type { OmissionJson } from '#services/shared/service-spec/omission-text';
+import { omittedMounts, operationHealth, targetHealth } from '../../model/backups.ts';
+import type { Cluster } from '../../model/cluster.ts';
 import { capitalized, counted, matches } from '../../model/text.ts';
 import {
-  isOfStack,
   isOpen,
   mayBackUp,
   operationText,
   type VolumeRow,
   volumeRows,
+  volumesOfStack,
   volumeUsers,
 } from '../../model/volumes.ts';
 import { get } from '../data/api.ts';
@@ -26,13 +28,15 @@ import {
   backupStatusPath,
   backupsMs,
   LastBackup,
+  Omissions,
 } from '../parts/backups.tsx';
-import { DrillTable, useCopies } from '../parts/copies.tsx';
+import { DrillTable } from '../parts/copies.tsx';
 import { Empty, Filter, Notice, PageHead, Pending } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
-import { Age, Due, State } from '../parts/status.tsx';
+import { Age, CopyMark, Due, State } from '../parts/status.tsx';
 import { Table } from '../parts/table.tsx';
 import { ServiceLinks } from './services.tsx';
+import { membersOf } from './stacks.tsx';
 
 interface VolumesJson {
   readonly Volumes: readonly NodeVolumeJson[];
@@ -68,9 +72,8 @@ interface VolumeTableProps {
 
 function VolumeTable({ volumes, usersOf, query, onOpen }: VolumeTableProps): VNode {
   const { user } = useLive();
-  const copies = useCopies();
-  const isOffered = (volume: VolumeRow): boolean =>
-    mayBackUp(user, volume) && !usersOf(volume).some(({ Stack = '' }) => copies.has(Stack));
+  const isOfCopy = (volume: VolumeRow): boolean => usersOf(volume).some(({ InCopy }) => InCopy);
+  const isOffered = (volume: VolumeRow): boolean => mayBackUp(user, volume) && !isOfCopy(volume);
   const fits = (volume: VolumeRow): boolean =>
     matches(
       query,
@@ -87,6 +90,7 @@ function VolumeTable({ volumes, usersOf, query, onOpen }: VolumeTableProps): VNo
         Volume: (volume) => (
           <div>
             <b>{volume.Name}</b>
+            {isOfCopy(volume) && <CopyMark />}
             <p class="detail">
               on{' '}
               {volume.NodeState === 'removed' ? (
@@ -196,6 +200,21 @@ function Operations({
   );
 }
 
+/** Those of a stack lack the images, which belong to no service. */
+function omissionsOf(
+  cluster: Cluster,
+  { Omissions: all = [] }: BackupStatusJson,
+  stack: string | undefined,
+  volumes: readonly VolumeRow[],
+): readonly OmissionJson[] {
+  if (stack === undefined) return all;
+  const names = new Set(volumes.map(({ Name }) => Name));
+  return [
+    ...all.filter(({ Kind, Name }) => Kind === 'volume' && names.has(Name)),
+    ...omittedMounts(all, membersOf(cluster, 'service', stack)),
+  ];
+}
+
 /** With `stack`, only the table of its volumes. */
 export function Volumes({ stack }: { readonly stack?: string }): VNode {
   const { cluster, nowMs } = useLive();
@@ -211,9 +230,8 @@ export function Volumes({ stack }: { readonly stack?: string }): VNode {
   const { problems } = cluster;
   const backups = status.value?.Volumes ?? [];
   const usersOf = volumeUsers(cluster);
-  const rows = volumeRows(cluster, { volumes: value?.Volumes ?? [], backups, operations }).filter(
-    (one) => stack === undefined || isOfStack(stack, one.Name, usersOf(one)),
-  );
+  const all = volumeRows(cluster, { volumes: value?.Volumes ?? [], backups, operations });
+  const rows = stack === undefined ? all : volumesOfStack(cluster, stack, all);
   return (
     <>
       {stack === undefined && (
@@ -232,6 +250,7 @@ export function Volumes({ stack }: { readonly stack?: string }): VNode {
       ) : (
         <>
           <VolumeTable volumes={rows} usersOf={usersOf} query={query} onOpen={setOpened} />
+          <Omissions all={omissionsOf(cluster, status.value, stack, rows)} />
           <DrillTable
             drills={(status.value.Drills ?? []).filter((one) => one.Stack === (stack ?? one.Stack))}
           />

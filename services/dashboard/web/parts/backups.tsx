@@ -7,9 +7,15 @@ import type {
   BackupsJson,
   VolumeBackupJson,
 } from '#services/shared/api-types/backups';
-import { leftOutOf, sortedVolumes, volumeBackupHealth } from '../../model/backups.ts';
+import { type OmissionJson, omissionText } from '#services/shared/service-spec/omission-text';
+import {
+  leftOutOf,
+  omissionHealth,
+  sortedVolumes,
+  volumeBackupHealth,
+} from '../../model/backups.ts';
 import type { ProblemList } from '../../model/problems.ts';
-import { bytesText, shellText } from '../../model/text.ts';
+import { bytesText, capitalized, shellText } from '../../model/text.ts';
 import type { VolumeRow } from '../../model/volumes.ts';
 import { get } from '../data/api.ts';
 import { backUp } from '../data/changes.ts';
@@ -27,13 +33,13 @@ export const backupsMs = 5_000;
 export const backupStatusPath = '/shoal/v1/backups/status?all=1';
 
 /** In a swarm without volumes and targets, it asks only once. */
-export function useBackups(): readonly VolumeBackupJson[] {
+export function useBackups(): Required<Pick<BackupStatusJson, 'Volumes' | 'Omissions' | 'Drills'>> {
   const nowRound = Math.floor(useLive().nowMs / backupsMs);
   const round = useRef(nowRound);
   const loaded = useLoad(get<BackupStatusJson>, backupStatusPath, [round.current]);
-  const { Targets = [], Volumes = [] } = loaded.value ?? {};
-  if (Targets.length + Volumes.length > 0) round.current = nowRound;
-  return Volumes;
+  const { Targets = [], Volumes = [], Omissions = [], Drills = [] } = loaded.value ?? {};
+  if (Targets.length + Volumes.length + Drills.length > 0) round.current = nowRound;
+  return { Volumes, Omissions, Drills };
 }
 
 export function LastBackup({ backup }: { readonly backup: BackupJson | undefined }): VNode {
@@ -41,20 +47,48 @@ export function LastBackup({ backup }: { readonly backup: BackupJson | undefined
   return <Age ms={Date.parse(backup.Time)} />;
 }
 
-/** For the facts of a service, a stack or a node: the worst volume. Undefined without volumes. */
+/**
+ * For the facts of a service, a stack or a node: the worst volume, or the `mounts` that no backup
+ * has. Undefined without both. `page` lists them.
+ */
 export function backupFact(
   problems: ProblemList,
   volumes: readonly VolumeBackupJson[],
+  mounts: readonly OmissionJson[] = [],
+  page = href('volumes'),
 ): VNode | undefined {
   const [worst, ...others] = sortedVolumes(problems, volumes);
-  if (worst === undefined) return undefined;
+  const health = worst && volumeBackupHealth(problems, worst);
+  const omitted = omissionHealth(health, mounts);
+  if (omitted !== undefined) {
+    return (
+      <span class="row links">
+        <Badge {...omitted} />
+        <a href={page}>
+          No backup has {mounts[0]?.Name} of {mounts[0]?.Place}
+        </a>
+        {mounts.length > 1 && <span class="muted">and {mounts.length - 1} more</span>}
+      </span>
+    );
+  }
+  if (worst === undefined || health === undefined) return undefined;
   return (
     <span class="row links">
-      <Badge {...volumeBackupHealth(problems, worst)} />
-      <a href={href('volumes')}>{worst.Name}</a>
+      <Badge {...health} />
+      <a href={page}>{worst.Name}</a>
       {worst.LastBackup && <LastBackup backup={worst.LastBackup} />}
       {others.length > 0 && <span class="muted">worst of {others.length + 1} volumes</span>}
     </span>
+  );
+}
+
+export function Omissions({ all }: { readonly all: readonly OmissionJson[] }): VNode | null {
+  if (all.length === 0) return null;
+  return (
+    <>
+      <h2>A restore would not bring back</h2>
+      <Notice tone="idle">{all.map((one) => capitalized(omissionText(one))).join('\n')}</Notice>
+    </>
   );
 }
 

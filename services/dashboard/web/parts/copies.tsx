@@ -15,6 +15,9 @@ import { Table } from './table.tsx';
 /** Copies are not in the overview. */
 const copiesMs = 5_000;
 
+const dateText = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'short' })
+  .format;
+
 /** By the name of the stack. */
 export function useCopies(): ReadonlyMap<string, CopyJson> {
   const round = Math.floor(useLive().nowMs / copiesMs);
@@ -26,9 +29,18 @@ export function CopyOf({ copy }: { readonly copy: CopyJson }): VNode {
   return (
     <span class="row links">
       <a href={href('stacks', copy.Source)}>{copy.Source}</a>
-      <span class="muted">expires {expiryText(copy, useLive().nowMs)}</span>
+      <span class="muted">
+        expires {expiryText(copy, useLive().nowMs)}
+        {!copy.Drill && copy.Phase !== 'removing' && `, on ${dateText(Date.parse(copy.ExpiresAt))}`}
+      </span>
     </span>
   );
+}
+
+/** For the page of a service. */
+export function SourceOf({ stack }: { readonly stack: string }): VNode | null {
+  const copy = useCopies().get(stack);
+  return copy ? <CopyOf copy={copy} /> : null;
 }
 
 export function DrillTable({ drills }: { readonly drills: readonly DrillJson[] }): VNode | null {
@@ -40,7 +52,11 @@ export function DrillTable({ drills }: { readonly drills: readonly DrillJson[] }
         rows={drills.map((drill) => ({ ...drill, ID: drill.Service }))}
         empty={<p class="muted">No drills</p>}
         columns={{
-          Drill: ({ Service }) => <span class="name">{Service}</span>,
+          Drill: ({ Service }) => (
+            <a class="name" href={href('services', Service)}>
+              {Service}
+            </a>
+          ),
           State: (drill) => (
             <div>
               <Badge {...drillHealth(drill)} />
@@ -59,6 +75,15 @@ export function DrillTable({ drills }: { readonly drills: readonly DrillJson[] }
           Schedule: ({ Schedule }) => Schedule,
         }}
       />
+      {drills.map(
+        ({ Service, Output }) =>
+          Output && (
+            <figure key={Service}>
+              <figcaption class="detail">Last output of {Service}</figcaption>
+              <pre class="screen output">{Output.join('\n')}</pre>
+            </figure>
+          ),
+      )}
     </>
   );
 }

@@ -60,6 +60,11 @@ function sentencesOf({ Text, Remedy }: Finding): string {
   return `${capitalized(Text)}.${Remedy && ` ${Remedy}.`}`;
 }
 
+/** Its second half would hit the button that has appeared after the first. */
+function ignoreDoubleClick(event: MouseEvent): void {
+  if (event.detail > 1) event.preventDefault();
+}
+
 /** Asks before a change. Stays open to show a refusal or warnings. */
 export function Confirm({
   title,
@@ -74,6 +79,7 @@ export function Confirm({
 }: ConfirmProps): VNode {
   const [state, setState] = useState<{ isBusy?: true; error?: string; warnings?: Warnings }>({});
   const [harms, setHarms] = useState<readonly Finding[]>([]);
+  const dismiss = useRef<HTMLButtonElement>(null);
   const submit = (event: Event): void => {
     event.preventDefault();
     if (state.isBusy) return;
@@ -81,6 +87,8 @@ export function Confirm({
     run(harms.map(({ Text }) => Text)).then(
       (warnings) => (warnings.length === 0 ? onClose() : setState({ warnings })),
       (error: unknown) => {
+        // A second press of Enter must not agree to what the user has not read.
+        dismiss.current?.focus();
         if (error instanceof NeedsConsent) setHarms(error.findings);
         setState(error instanceof NeedsConsent ? {} : { error: messageOf(error) });
       },
@@ -102,7 +110,7 @@ export function Confirm({
         <code class="command">{command}</code>
         <Notice>{state.error}</Notice>
         <footer>
-          <button type="button" onClick={onClose}>
+          <button ref={dismiss} type="button" onClick={onClose}>
             {state.isBusy ? 'Close' : dismissal}
           </button>
           <button
@@ -110,6 +118,7 @@ export function Confirm({
             class={isDanger || harms.length > 0 ? 'danger' : 'primary'}
             disabled={isDisabled === true}
             aria-busy={state.isBusy === true}
+            onClick={ignoreDoubleClick}
           >
             {harms.length > 0 ? 'Go on anyway' : verb}
           </button>

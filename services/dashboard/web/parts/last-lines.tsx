@@ -8,10 +8,13 @@ import { open } from '../data/api.ts';
 import { useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
 import { readLines } from '../service/log-line.tsx';
+import { LongText } from './long-text.tsx';
 import { Age } from './status.tsx';
 
 const linesMax = 8;
 const charsMax = 300;
+/** Where structured logs have the reason of a failure. */
+const errorFields = ['"error":', '"err":', '"exception":', ' error=', ' err='];
 
 interface Quote {
   readonly task: TaskRow;
@@ -43,9 +46,12 @@ function Quoted({ task }: { readonly task: TaskRow }): VNode {
       </figcaption>
       {lines.length > 0 && (
         <pre class="screen">
-          {lines
-            .map(({ text }) => (text.length > charsMax ? `${text.slice(0, charsMax)}…` : text))
-            .join('\n')}
+          {lines.map(({ number, text }) => (
+            <div key={number}>
+              <LongText text={text} words={errorFields} isMarked={false} charsMax={charsMax} />
+              {'\n'}
+            </div>
+          ))}
         </pre>
       )}
       {lines.some(({ text }) => text.includes('***')) && (

@@ -22,7 +22,7 @@ interface Props<Line> extends Parent, OfQuery {
   readonly isGrowing: boolean;
   readonly error: string | undefined;
   /** All lines are drawn again if this changes. */
-  draw(line: Line): VNode;
+  draw(line: Line, query: string): VNode;
 }
 
 interface Held<Line> {
@@ -121,7 +121,7 @@ export function LogView<Line extends TextLine>(props: Props<Line>): VNode {
         {first > 0 && button(counted(first, 'earlier line'), () => goTo(first))}
         {found.slice(first, end).map((line, at) => (
           <div key={line.number} class="line" aria-current={first + at === held?.at}>
-            {draw(line)}
+            {draw(line, query)}
             {query !== '' && button('Context', () => goTo(lines.indexOf(line), ''))}
           </div>
         ))}

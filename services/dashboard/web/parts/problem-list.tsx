@@ -18,7 +18,7 @@ import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { LastLines } from './last-lines.tsx';
 import { showOpenLog } from './log-view.tsx';
-import { Age, Badge } from './status.tsx';
+import { Age, Badge, CopyMark } from './status.tsx';
 
 /** Of groups, and of the problems in a group. A button adds as many again. */
 const pageSize = 50;
@@ -45,9 +45,14 @@ function logLinkOf(
 ): string | undefined {
   const service = cluster.rows.service.get(problem.ServiceID ?? '');
   if (isOfCommit(problem)) return href('stacks', problem.Object.Name, 'deployments', lastFailure);
+  if (problem.Kind === 'drill') return href('services', problem.Object.Name);
   return service && (hasCrashed || isExplainedByLog(problem))
     ? href('services', service.Name, 'logs')
     : undefined;
+}
+
+function isOfCopy(cluster: Cluster, { Stack }: SwarmProblemJson): boolean {
+  return cluster.list('service').some((one) => one.InCopy && one.Stack === Stack);
 }
 
 function Problem({ problem, quoted }: Quoting & { readonly problem: SwarmProblemJson }): VNode {
@@ -67,6 +72,7 @@ function Problem({ problem, quoted }: Quoting & { readonly problem: SwarmProblem
             <a class="name" href={linkOf(problem)}>
               {object.Name || 'The swarm'}
             </a>
+            {isOfCopy(cluster, problem) && <CopyMark />}
           </span>
           {Since && (
             <span class="detail">
@@ -79,7 +85,11 @@ function Problem({ problem, quoted }: Quoting & { readonly problem: SwarmProblem
         {log && (
           <p class="row remedy">
             <a href={log} onClick={showOpenLog}>
-              {isOfCommit(problem) ? 'Read its log' : 'Open its log'}
+              {Kind === 'drill'
+                ? 'See its result'
+                : isOfCommit(problem)
+                  ? 'Read its log'
+                  : 'Open its log'}
             </a>
           </p>
         )}

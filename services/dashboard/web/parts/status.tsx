@@ -24,6 +24,15 @@ export function Badge({ label, tone }: BadgeProps): VNode {
   return <span class={`badge ${tone}`}>{label}</span>;
 }
 
+/** Follows the name of an object, so that nobody takes it for production. */
+export function CopyMark(): VNode {
+  return (
+    <span class="copy-mark" title="It belongs to a copy of a stack">
+      copy
+    </span>
+  );
+}
+
 interface StateProps {
   readonly health: BadgeProps;
   readonly text?: string | undefined;
@@ -52,6 +61,7 @@ export function Progress({ service }: OfService): VNode {
     useLive().cluster,
     service,
   );
+  if (service.IsDrill) return <span class="muted">a drill, which runs in a copy</span>;
   const countsDone = isJob(service) || (completed > 0 && running === 0);
   const parts = countsDone
     ? { running: completed, starting: running }

@@ -2,9 +2,10 @@
 import type { VNode } from 'preact';
 import type { Cluster } from '../../model/cluster.ts';
 import { type LogLine, LogParser } from '../../model/log-parser.ts';
-import { piecesOf } from '../../model/log-search.ts';
 import { taskName } from '../../model/tasks.ts';
+import { wordsOf } from '../../model/text.ts';
 import { open, readChunks } from '../data/api.ts';
+import { LongText } from '../parts/long-text.tsx';
 
 export const timeText: (ms: number) => string = new Intl.DateTimeFormat('en-GB', {
   day: '2-digit',
@@ -22,16 +23,17 @@ export function openLog(path: string, query: string, signal: AbortSignal): Promi
 }
 
 /** Resolves at the end of the log. */
-export function readLines(
+export async function readLines(
   response: Response,
   onLines: (lines: readonly LogLine[]) => void,
 ): Promise<void> {
   const isFramed = response.headers.get('content-type')?.includes('multiplexed') === true;
   const parser = new LogParser(isFramed);
-  return readChunks(response, (chunk) => onLines(parser.push(chunk)));
+  await readChunks(response, (chunk) => onLines(parser.push(chunk)));
+  onLines(parser.end());
 }
 
-/** Marks `found` in the text. */
+/** Marks the words of `found` in the text. */
 export function lineOf(cluster: Cluster, line: LogLine, found = ''): VNode {
   const { timeMs, taskId, source, isError, text } = line;
   const task = cluster.rows.task.get(taskId);
@@ -42,7 +44,7 @@ export function lineOf(cluster: Cluster, line: LogLine, found = ''): VNode {
         {source || (task === undefined ? taskId.slice(0, 12) : taskName(cluster, task))}
       </span>
       <span class={isError ? 'text stderr' : 'text'}>
-        {piecesOf(text, found).map((piece, at) => (at % 2 ? <mark key={at}>{piece}</mark> : piece))}
+        <LongText text={text} words={wordsOf(found)} />
       </span>
     </>
   );

@@ -2,7 +2,7 @@
 import type { VNode } from 'preact';
 import { useCallback, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { messageOf } from '#lib/errors';
-import type { LogLine } from '../../model/log-parser.ts';
+import { type LogLine, lastLines } from '../../model/log-parser.ts';
 import { addressOf, defaultPeriod, periods, searchOf } from '../../model/log-search.ts';
 import type { ServiceRow } from '../../overview.ts';
 import { useRedraw, useStream } from '../data/hooks.ts';
@@ -16,6 +16,7 @@ import { type OfTask, TaskSelect } from './task-select.tsx';
 
 /** The filter searches the kept lines. */
 const keptLinesMax = 5_000;
+const keptCharsMax = 20_000_000;
 
 interface LogSource {
   /** Of the object in the API. */
@@ -40,7 +41,7 @@ function useLog({ path, services }: LogSource): {
       onOpen();
       kept.lines = [];
       await readLines(response, (lines) => {
-        kept.lines = kept.lines.concat(lines).slice(-keptLinesMax);
+        kept.lines = lastLines(kept.lines.concat(lines), keptLinesMax, keptCharsMax);
         redraw();
       });
       // The log of a task ends with the task. A daemon that stops ends it too, but also the overview.
@@ -55,7 +56,10 @@ function useLog({ path, services }: LogSource): {
 function FollowedLog(props: LogSource & OfQuery & Parent): VNode {
   const { cluster } = useLive();
   const { lines, error } = useLog(props);
-  const draw = useCallback((line: LogLine): VNode => lineOf(cluster, line), [cluster]);
+  const draw = useCallback(
+    (line: LogLine, query: string): VNode => lineOf(cluster, line, query),
+    [cluster],
+  );
   const failure = error === undefined ? undefined : messageOf(error);
   return (
     <LogView {...props} name={props.path} lines={lines} isGrowing error={failure} draw={draw} />
@@ -79,7 +83,7 @@ export function Logs({ page, path, live, children }: Props): VNode {
   const [repeats, setRepeats] = useState(0);
   useLayoutEffect(() => search && setText(search.text), [address]);
   const go = (period: string): void => {
-    const next = period === '' ? page : addressOf(page, { text, period });
+    const next = period === '' ? page : addressOf(page, { text: text.trim(), period });
     if (next === address) setRepeats(repeats + 1);
     else location.assign(next);
   };

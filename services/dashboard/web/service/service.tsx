@@ -1,7 +1,7 @@
 /** One service: its state, what keeps it from running, and its tabs. */
 import type { VNode } from 'preact';
 import { isUnderWay } from '#services/shared/service-spec/release-text';
-import { volumesOfServices } from '../../model/backups.ts';
+import { omittedMounts, volumesOfServices } from '../../model/backups.ts';
 import { rollbackText, serviceHealth } from '../../model/health.ts';
 import { withoutDigest } from '../../model/text.ts';
 import { useLive } from '../data/live.ts';
@@ -9,6 +9,7 @@ import { href } from '../data/route.ts';
 import { RouteLinks, ServiceRoutes } from '../pages/routes.tsx';
 import { modeText } from '../pages/services.tsx';
 import { backupFact, useBackups } from '../parts/backups.tsx';
+import { DrillTable, SourceOf } from '../parts/copies.tsx';
 import { DayCharts } from '../parts/day-charts.tsx';
 import { Facts, Notice, PageHead, Tabs } from '../parts/layout.tsx';
 import { ProblemCards } from '../parts/problem-list.tsx';
@@ -24,11 +25,19 @@ import { TerminalTab } from './terminal.tsx';
 import { Usage } from './usage.tsx';
 
 const tabs = ['tasks', 'logs', 'history', 'usage', 'terminal', 'settings', 'routes'];
+/** The tasks of a drill belong to a copy. */
+const drillTabs = ['result', 'history', 'settings'];
+
+function DrillResult({ service }: OfService): VNode {
+  return (
+    <DrillTable drills={useBackups().Drills.filter(({ Service }) => Service === service.Name)} />
+  );
+}
 
 function ServiceFacts({ service }: OfService): VNode {
   const { cluster } = useLive();
   const { Image, Stack, Schedule, NextRun, Ports, Routes, Uses } = service;
-  const volumes = useBackups();
+  const { Volumes, Omissions } = useBackups();
   const used = (kind: 'network' | 'secret' | 'config'): string =>
     Uses.flatMap((id) => cluster.rows[kind].get(id)?.Name ?? []).join(', ');
   return (
@@ -41,9 +50,14 @@ function ServiceFacts({ service }: OfService): VNode {
         Schedule,
         'Next run': NextRun && <Due ms={NextRun} />,
         Stack: Stack && <a href={href('stacks', Stack)}>{Stack}</a>,
+        'Copy of': service.InCopy && <SourceOf stack={Stack} />,
         Ports: Ports.join(', '),
         Routes: Routes && <RouteLinks routes={Routes} />,
-        Backups: backupFact(cluster.problems, volumesOfServices(volumes, [service])),
+        Backups: backupFact(
+          cluster.problems,
+          volumesOfServices(Volumes, [service]),
+          omittedMounts(Omissions, [service]),
+        ),
         Networks: used('network'),
         Secrets: used('secret'),
         Configs: used('config'),
@@ -66,13 +80,17 @@ export function ServicePage({ name, tab, taskId }: ServicePageProps): VNode {
     return <Missing kind="service" name={name} path={`/services/${encodeURIComponent(name)}`} />;
   const health = serviceHealth(cluster, service);
   const { Release: release } = service;
-  const offered = tabs
+  const offered = (service.IsDrill ? drillTabs : tabs)
     .filter((each) => each !== 'terminal' || user.Role !== 'viewer')
     .filter((each) => each !== 'routes' || service.Routes !== undefined);
-  const shown = offered.includes(tab) ? tab : 'tasks';
+  const shown = offered.includes(tab) ? tab : (offered[0] ?? '');
   return (
     <>
-      <PageHead title={name} badge={<Badge {...health} />} note={`Service ${service.ID}`}>
+      <PageHead
+        title={name}
+        badge={<Badge {...health} />}
+        note={`Service ${service.ID}${service.InCopy ? ', in a copy' : ''}`}
+      >
         {user.Role !== 'viewer' && <ServiceActions key={service.ID} service={service} />}
       </PageHead>
       <ProblemCards problems={cluster.problems.ofService(service.ID)} />
@@ -88,6 +106,7 @@ export function ServicePage({ name, tab, taskId }: ServicePageProps): VNode {
       )}
       {shown === 'tasks' && health.tone !== 'good' && <Reasons service={service} />}
       {shown === 'tasks' && <TaskTable tasks={cluster.tasksByService.get(service.ID)} />}
+      {shown === 'result' && <DrillResult service={service} />}
       {shown === 'logs' && <ServiceLogs service={service} taskId={taskId} />}
       {shown === 'history' && <History service={service} />}
       {shown === 'routes' && <ServiceRoutes services={[service]} />}

@@ -3,11 +3,13 @@ import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { type CollectedLog, emptyLog, extended } from '../../model/deployment-log.ts';
 import type { TextLine } from '../../model/log-parser.ts';
+import { wordsOf } from '../../model/text.ts';
 import { get } from '../data/api.ts';
 import { useLoad } from '../data/hooks.ts';
 import { useLive } from '../data/live.ts';
 import { Filter } from '../parts/layout.tsx';
 import { LogPanel, LogView } from '../parts/log-view.tsx';
+import { LongText } from '../parts/long-text.tsx';
 import { stackPath } from './data.ts';
 
 interface Props {
@@ -16,11 +18,13 @@ interface Props {
   readonly isUnderWay: boolean;
 }
 
-function draw({ number, text }: TextLine): VNode {
+function draw({ number, text }: TextLine, query: string): VNode {
   return (
     <>
       <span class="ordinal">{number + 1}</span>
-      <span class="text">{text}</span>
+      <span class="text">
+        <LongText text={text} words={wordsOf(query)} />
+      </span>
     </>
   );
 }

@@ -1,11 +1,13 @@
 /** One stack: its state and its tabs. */
 
 import type { VNode } from 'preact';
-import { volumesOfServices } from '../../model/backups.ts';
+import { omittedMounts } from '../../model/backups.ts';
 import { isUnderWay, latest, withId } from '../../model/deployments.ts';
 import { stackHealth } from '../../model/health.ts';
 import { isOfCommit } from '../../model/problems.ts';
 import { counted } from '../../model/text.ts';
+import { volumesOfStack } from '../../model/volumes.ts';
+import type { ServiceRow } from '../../overview.ts';
 import { useLive } from '../data/live.ts';
 import { href } from '../data/route.ts';
 import { DataTable } from '../pages/data.tsx';
@@ -43,6 +45,14 @@ function DeploymentsTab({ stack, id }: OfStack & { readonly id: string }): VNode
   );
 }
 
+function useBackupFact(stack: string, services: readonly ServiceRow[]): VNode | undefined {
+  const { cluster } = useLive();
+  const { Volumes: all, Omissions } = useBackups();
+  const mounts = omittedMounts(Omissions, services);
+  const page = href('stacks', stack, 'volumes');
+  return backupFact(cluster.problems, volumesOfStack(cluster, stack, all), mounts, page);
+}
+
 interface Props {
   readonly name: string;
   readonly tab: string;
@@ -54,7 +64,7 @@ export function StackPage({ name, tab, deploymentId }: Props): VNode {
   const services = membersOf(cluster, 'service', name);
   const { value, error } = useHistory(name, services);
   const repositories = useFollowed();
-  const backups = backupFact(cluster.problems, volumesOfServices(useBackups(), services));
+  const backups = useBackupFact(name, services);
   const path = stackPath(name);
   const copy = useCopies().get(name);
   const followed = repositories.value?.get(name);
