@@ -76,7 +76,11 @@ test('backups: files in an anonymous volume, or a bind mount → never green', (
     { Kind: 'bind', Name: '/srv', Place: 'db' },
   ] as const;
   const healths = ['web', 'db', 'cache'].map((Name) =>
-    omissionHealth({ label: 'Backed up', tone: 'good' }, omittedMounts(omissions, [{ Name }])),
+    omissionHealth(
+      { label: 'Backed up', tone: 'good' },
+      omittedMounts(omissions, [{ Name }]),
+      true,
+    ),
   );
   const label = 'Partly backed up';
   assert.deepEqual(healths, [{ label, tone: 'warn' }, { label, tone: 'idle' }, undefined]);

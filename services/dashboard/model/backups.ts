@@ -90,10 +90,11 @@ export function omittedMounts(
 export function omissionHealth(
   worst: Health | undefined,
   mounts: readonly OmissionJson[],
+  hasBackups: boolean,
 ): Health | undefined {
   if (mounts.length === 0 || worst?.tone === 'warn' || worst?.tone === 'bad') return undefined;
   const tone = mounts.some(({ Kind }) => Kind === 'anonymous-volume') ? 'warn' : 'idle';
-  return { label: worst?.tone === 'good' ? 'Partly backed up' : 'Not backed up', tone };
+  return { label: hasBackups ? 'Partly backed up' : 'Not backed up', tone };
 }
 
 /** The other volumes of its services on its node that need backups, and that its backup lacks. */

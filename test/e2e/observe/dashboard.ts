@@ -175,6 +175,19 @@ export function dashboardTests(): void {
     await see(/Scaled.*Rolled back to revision 1.*Updated.*Created/);
   });
 
+  it('fewer replicas would discard files → the dialog asks first', async () => {
+    const finding = { Kind: 'files-discarded', Harm: 'data', Text: 'files are lost', Remedy: '' };
+    await page.route(/\/plan$/, (route) => route.fulfill({ json: { Findings: [finding] } }));
+    await button('Scale').click();
+    await page.getByLabel('Replicas').fill('0');
+    await page.keyboard.press('Enter');
+    await see('Files are lost', 'dialog');
+    await page.keyboard.press('Enter');
+    await page.locator('dialog').waitFor({ state: 'detached' });
+    await see('2/2 running');
+    await page.unrouteAll();
+  });
+
   it('a rollback would undo a restart, or deploy a failed revision → the dialog says so', async () => {
     const offers = async (text: string | RegExp): Promise<void> => {
       await button('Roll back').click();

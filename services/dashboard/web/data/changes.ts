@@ -67,11 +67,12 @@ export async function setAvailability(
   return update<object>(`/nodes/${nodeId}`, (spec) => ({ ...spec, Availability }));
 }
 
-export function scale(serviceId: string, Replicas: number): Promise<Warnings> {
-  return update<ServiceSpecJson>(`/services/${serviceId}`, (spec) => ({
-    ...spec,
-    Mode: { Replicated: { Replicas } },
-  }));
+export function scale(serviceId: string, Replicas: number, agreed: Agreed): Promise<Warnings> {
+  return withCheck(serviceId, agreed, (checked) =>
+    update<ServiceSpecJson>(`/services/${serviceId}`, (spec) =>
+      checked({ ...spec, Mode: { Replicated: { Replicas } } }),
+    ),
+  );
 }
 
 export function restart(serviceId: string, agreed: Agreed): Promise<Warnings> {

@@ -59,7 +59,11 @@ export function backupFact(
 ): VNode | undefined {
   const [worst, ...others] = sortedVolumes(problems, volumes);
   const health = worst && volumeBackupHealth(problems, worst);
-  const omitted = omissionHealth(health, mounts);
+  const omitted = omissionHealth(
+    health,
+    mounts,
+    volumes.some(({ LastBackup }) => LastBackup),
+  );
   if (omitted !== undefined) {
     return (
       <span class="row links">

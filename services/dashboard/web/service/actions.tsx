@@ -30,7 +30,7 @@ function ScaleDialog({ service: { ID, Name, Replicas }, onClose }: OfService & C
       isDanger={count === 0}
       isDisabled={count === Replicas}
       command={`shoal service scale ${Name}=${text}`}
-      run={() => scale(ID, count)}
+      run={(agreed) => scale(ID, count, agreed)}
       onClose={onClose}
     >
       <label class="field">
