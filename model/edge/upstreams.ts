@@ -90,5 +90,9 @@ export function frontsOf(upstream: UpstreamStatus | undefined): readonly string[
  */
 export function isStateless(upstream: UpstreamStatus | undefined): boolean {
   if (!upstream?.isCalled || upstream.isLast || upstream.hasAnonymousVolumes) return false;
-  return !upstream.listeners.some((name) => statefulPorts.includes(name));
+  return !listensAsDatabase(upstream);
+}
+
+export function listensAsDatabase(upstream: UpstreamStatus | undefined): boolean {
+  return upstream?.listeners.some((name) => statefulPorts.includes(name)) ?? false;
 }

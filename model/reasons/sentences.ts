@@ -51,6 +51,8 @@ const sentences = {
   'service-result-unknown': ({ service }) =>
     `waiting for service ${service}, whose success is unknown: ${lostExitCode}; remove the dependency`,
   'service-cycle': ({ detail }) => `waiting for itself: ${detail}`,
+  'member-missing': ({ detail }) => `waiting for ${detail}`,
+  'place-awaited': () => 'waiting for a replica to get a place',
   'old-task-hangs': quoted,
   evicted: ({ detail }) => `assigned node no longer meets constraints: ${detail}`,
   // The agent

@@ -28,6 +28,11 @@ export interface EffectiveUpdateConfig {
   readonly order: UpdateConfigUpdateOrder;
 }
 
+/** Whether the user has left it to Shoal what a failed update does. */
+export function isFailureActionOpen(spec: ServiceSpec | undefined): boolean {
+  return spec?.update?.isFailureActionOpen ?? true;
+}
+
 /** The order of a service behind a route depends on `upstream`. */
 export function updateConfigOf(
   spec: ServiceSpec | undefined,
@@ -65,6 +70,7 @@ function filledUpdate(
     monitor: config?.monitor ?? Duration.create({ seconds: defaultMonitorSeconds }),
     order: orderOf(spec, kind, upstream),
     isOrderOpen: false,
+    isFailureActionOpen: false,
   });
 }
 

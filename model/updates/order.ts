@@ -58,12 +58,12 @@ export function orderOf(
 }
 
 /** Whether the service answers requests and leaves its state to others, so that it can run twice. */
-function servesRequests(spec: ServiceSpec | undefined, upstream?: UpstreamStatus): boolean {
+export function servesRequests(spec: ServiceSpec | undefined, upstream?: UpstreamStatus): boolean {
   return hasRoutes(spec) || (isStateless(upstream) && !hasIdentity(spec));
 }
 
 /** Whether the replicas know their slots, or elect a primary. */
-function hasIdentity(spec: ServiceSpec | undefined): boolean {
+export function hasIdentity(spec: ServiceSpec | undefined): boolean {
   const { env = [], hostname = '', labels = {} } = spec?.task?.container ?? {};
   if ([settings.primaryHttp, settings.primaryCmd].some(({ name }) => labels[name])) return true;
   return [hostname, ...env].some((text) => text.includes('.Task.Slot'));

@@ -399,6 +399,13 @@ export declare const ServiceRevisionOutcome: {
 };
 export type ServiceRevisionOutcome = (typeof ServiceRevisionOutcome)[keyof typeof ServiceRevisionOutcome];
 
+export declare const TaskVacancy: {
+  readonly NONE: 0;
+  readonly INHERITED: 1;
+  readonly NEW: 2;
+};
+export type TaskVacancy = (typeof TaskVacancy)[keyof typeof TaskVacancy];
+
 export declare const AssignmentChangeAssignmentAction: {
   readonly UPDATE: 0;
   readonly REMOVE: 1;
@@ -2893,6 +2900,8 @@ export interface UpdateConfig {
   readonly order: UpdateConfigUpdateOrder;
   /** Shoal only. The user has named no order, so Shoal chooses it, as if there were no configuration. Set only where the choice may be start-first. */
   readonly isOrderOpen: boolean;
+  /** Shoal only. The user has named no failure action for updates, as if there were no configuration. `failure_action` is then PAUSE, but the service may go back by itself: see `WayBack`. */
+  readonly isFailureActionOpen: boolean;
 }
 export declare const UpdateConfig: MessageType<UpdateConfig>;
 export declare function createUpdateConfig(init?: Partial<UpdateConfig>): UpdateConfig;
@@ -4953,6 +4962,8 @@ export interface Service {
   readonly repeatedSpecVersion: Version | undefined;
   /** Shoal only. What clients that cannot ask their user have recently taken from the service. */
   readonly unaskedLosses: readonly UnaskedLoss[];
+  /** Shoal only. Set until an update has ended, if it may go back although it names no failure action. */
+  readonly wayBack: WayBack | undefined;
   /** Shoal only. Set while the requests of routes may need the service. */
   readonly upstream: UpstreamStatus | undefined;
   /** Shoal only. The `StackCopy` that owns it. */
@@ -4966,6 +4977,18 @@ export declare const Service: MessageType<Service>;
 export declare function createService(init?: Partial<Service>): Service;
 export declare function readService(reader: Reader, end: number): Service;
 export declare function writeService(message: Service, writer: Writer): Writer;
+
+/** Shoal only. What tells whether a service's previous spec still suits its data. */
+export interface WayBack {
+  /** The version of the store since which tasks of that spec have run. It has met no later migration. */
+  readonly sinceVersion: number;
+  /** A task of a later spec has been ready with data. */
+  readonly hasNewData: boolean;
+}
+export declare const WayBack: MessageType<WayBack>;
+export declare function createWayBack(init?: Partial<WayBack>): WayBack;
+export declare function readWayBack(reader: Reader, end: number): WayBack;
+export declare function writeWayBack(message: WayBack, writer: Writer): Writer;
 
 /** Shoal only. See `model/edge/upstreams.ts`. */
 export interface UpstreamStatus {
@@ -5133,6 +5156,8 @@ export interface Task {
   readonly stoppedFor: string;
   /** Shoal only. Set if a stop-first update prepares the task while the old one still runs. */
   readonly replacement: TaskReplacement | undefined;
+  /** Shoal only. Unless it is NONE, an update passes the task while that has no place. */
+  readonly vacancy: TaskVacancy;
   /** Shoal only. Set with the assignment in a rehearsal or a copy. The container reaches only its overlays. */
   readonly isIsolated: boolean;
   /** Shoal only. Set if the requests of routes may need the task. Its node then reports its listeners. */
@@ -5429,7 +5454,7 @@ export interface UpdateReason {
   readonly hasStoppedFirst: boolean;
   /** For people: what the update waits for; empty if nothing. */
   readonly wait: string;
-  /** Set with `wait`: the code of a TaskReason if it waits for a service, else "other". */
+  /** Set with `wait`: the code of a TaskReason if it waits for a service, "member-missing" or "place-awaited" if it waits for a replica without a place, else "other". */
   readonly waitCode: string;
 }
 export declare const UpdateReason: MessageType<UpdateReason>;

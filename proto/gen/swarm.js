@@ -349,6 +349,12 @@ export const ServiceRevisionOutcome = /* @__PURE__ */ globalThis.Object.freeze({
   OPEN: 5,
 });
 
+export const TaskVacancy = /* @__PURE__ */ globalThis.Object.freeze({
+  NONE: 0,
+  INHERITED: 1,
+  NEW: 2,
+});
+
 export const AssignmentChangeAssignmentAction = /* @__PURE__ */ globalThis.Object.freeze({
   UPDATE: 0,
   REMOVE: 1,
@@ -7326,7 +7332,7 @@ export function readRestartPolicy(r, end) {
 export const RestartPolicy = /* @__PURE__ */ messageType('docker.swarmkit.v1.RestartPolicy', createRestartPolicy, writeRestartPolicy, readRestartPolicy);
 
 export function createUpdateConfig(init) {
-  return { parallelism: 0, delay: undefined, failureAction: 0, monitor: undefined, maxFailureRatio: 0, order: 0, isOrderOpen: false, ...init };
+  return { parallelism: 0, delay: undefined, failureAction: 0, monitor: undefined, maxFailureRatio: 0, order: 0, isOrderOpen: false, isFailureActionOpen: false, ...init };
 }
 export function writeUpdateConfig(m, w) {
   if (m.parallelism !== 0) writeUint64(w.uint32(8), m.parallelism);
@@ -7336,6 +7342,7 @@ export function writeUpdateConfig(m, w) {
   if (m.maxFailureRatio !== 0) w.uint32(45).float(m.maxFailureRatio);
   if (m.order !== 0) w.uint32(48).int32(m.order);
   if (m.isOrderOpen !== false) w.uint32(8000).bool(m.isOrderOpen);
+  if (m.isFailureActionOpen !== false) w.uint32(8008).bool(m.isFailureActionOpen);
   return w;
 }
 export function readUpdateConfig(r, end) {
@@ -7369,6 +7376,10 @@ export function readUpdateConfig(r, end) {
       }
       case 1000: {
         m.isOrderOpen = r.bool();
+        break;
+      }
+      case 1001: {
+        m.isFailureActionOpen = r.bool();
         break;
       }
       default:
@@ -13572,7 +13583,7 @@ export function readNodeFitness(r, end) {
 export const NodeFitness = /* @__PURE__ */ messageType('docker.swarmkit.v1.NodeFitness', createNodeFitness, writeNodeFitness, readNodeFitness);
 
 export function createService(init) {
-  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, runsInDocker: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, repeatedSpecVersion: undefined, unaskedLosses: emptyList, upstream: undefined, copyId: '', awaitsData: false, hostnameSeed: '', ...init };
+  return { id: '', meta: undefined, spec: undefined, endpoint: undefined, updateStatus: undefined, previousSpec: undefined, pendingDelete: false, specVersion: undefined, previousSpecVersion: undefined, jobStatus: undefined, dependenciesMet: undefined, autoscale: undefined, rebalance: undefined, runsInDocker: false, dockerSlots: emptyList, dockerTaskIds: emptyList, release: undefined, follow: undefined, creator: '', earlierRevision: undefined, creationMark: undefined, primary: undefined, repeatedSpecVersion: undefined, unaskedLosses: emptyList, wayBack: undefined, upstream: undefined, copyId: '', awaitsData: false, hostnameSeed: '', ...init };
 }
 export function writeService(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -13603,6 +13614,7 @@ export function writeService(m, w) {
   if (m.primary !== undefined) writePrimaryStatus(m.primary, w.uint32(8482).fork()).ldelim();
   if (m.repeatedSpecVersion !== undefined) writeVersion(m.repeatedSpecVersion, w.uint32(8490).fork()).ldelim();
   if (m.unaskedLosses !== emptyList) for (const v of m.unaskedLosses) writeUnaskedLoss(v, w.uint32(8562).fork()).ldelim();
+  if (m.wayBack !== undefined) writeWayBack(m.wayBack, w.uint32(8570).fork()).ldelim();
   if (m.upstream !== undefined) writeUpstreamStatus(m.upstream, w.uint32(9602).fork()).ldelim();
   if (m.copyId !== '') w.uint32(9682).string(m.copyId);
   if (m.awaitsData !== false) w.uint32(9688).bool(m.awaitsData);
@@ -13713,6 +13725,10 @@ export function readService(r, end) {
         m.unaskedLosses = withElement(m.unaskedLosses, readUnaskedLoss(r, readEnd(r)));
         break;
       }
+      case 1071: {
+        m.wayBack = readWayBack(r, readEnd(r));
+        break;
+      }
       case 1200: {
         m.upstream = readUpstreamStatus(r, readEnd(r));
         break;
@@ -13736,6 +13752,35 @@ export function readService(r, end) {
   return m;
 }
 export const Service = /* @__PURE__ */ messageType('docker.swarmkit.v1.Service', createService, writeService, readService);
+
+export function createWayBack(init) {
+  return { sinceVersion: 0, hasNewData: false, ...init };
+}
+export function writeWayBack(m, w) {
+  if (m.sinceVersion !== 0) writeUint64(w.uint32(8), m.sinceVersion);
+  if (m.hasNewData !== false) w.uint32(16).bool(m.hasNewData);
+  return w;
+}
+export function readWayBack(r, end) {
+  const m = createWayBack();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.sinceVersion = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.hasNewData = r.bool();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const WayBack = /* @__PURE__ */ messageType('docker.swarmkit.v1.WayBack', createWayBack, writeWayBack, readWayBack);
 
 export function createUpstreamStatus(init) {
   return { fronts: emptyList, listeners: emptyList, hasAnonymousVolumes: false, isLast: false, isCalled: false, ...init };
@@ -14050,7 +14095,7 @@ export function readEndpointVirtualIP(r, end) {
 export const EndpointVirtualIP = /* @__PURE__ */ messageType('docker.swarmkit.v1.Endpoint.VirtualIP', createEndpointVirtualIP, writeEndpointVirtualIP, readEndpointVirtualIP);
 
 export function createTask(init) {
-  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, probation: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, isIsolated: false, upstream: undefined, copyId: '', hasOwnUserns: false, inheritance: undefined, keptHostname: '', assignedGpus: emptyList, ...init };
+  return { id: '', meta: undefined, spec: undefined, serviceId: '', slot: 0, nodeId: '', annotations: undefined, serviceAnnotations: undefined, status: undefined, desiredState: 0, networks: emptyList, endpoint: undefined, logDriver: undefined, specVersion: undefined, assignedGenericResources: emptyList, jobIteration: undefined, volumes: emptyList, hostAccessAllowed: false, isLost: false, localVolumes: undefined, monitor: undefined, probation: undefined, eviction: '', routePorts: emptyMap, departure: undefined, stoppedFor: '', replacement: undefined, vacancy: 0, isIsolated: false, upstream: undefined, copyId: '', hasOwnUserns: false, inheritance: undefined, keptHostname: '', assignedGpus: emptyList, ...init };
 }
 export function writeTask(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -14084,6 +14129,7 @@ export function writeTask(m, w) {
   if (m.departure !== undefined) writeTaskDeparture(m.departure, w.uint32(8882).fork()).ldelim();
   if (m.stoppedFor !== '') w.uint32(8962).string(m.stoppedFor);
   if (m.replacement !== undefined) writeTaskReplacement(m.replacement, w.uint32(8970).fork()).ldelim();
+  if (m.vacancy !== 0) w.uint32(8976).int32(m.vacancy);
   if (m.isIsolated !== false) w.uint32(9040).bool(m.isIsolated);
   if (m.upstream !== undefined) writeTaskUpstream(m.upstream, w.uint32(9602).fork()).ldelim();
   if (m.copyId !== '') w.uint32(9682).string(m.copyId);
@@ -14213,6 +14259,10 @@ export function readTask(r, end) {
       }
       case 1121: {
         m.replacement = readTaskReplacement(r, readEnd(r));
+        break;
+      }
+      case 1122: {
+        m.vacancy = r.int32();
         break;
       }
       case 1130: {

@@ -78,7 +78,8 @@ function* networkRefusals(view: ReadTx, spec: ServiceSpec): Generator<ShoalError
 export function restorableSpecOf(service: Service): ServiceSpec | undefined {
   const mayRollBack =
     service.updateStatus?.state === UpdateStatusUpdateState.UPDATING &&
-    updateConfigOf(service.spec).failureAction === UpdateConfigFailureAction.ROLLBACK;
+    (updateConfigOf(service.spec).failureAction === UpdateConfigFailureAction.ROLLBACK ||
+      service.wayBack?.hasNewData === false);
   return mayRollBack ? service.previousSpec : stableSpecOf(service);
 }
 

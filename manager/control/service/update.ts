@@ -13,6 +13,7 @@ import { scaledVersionOf } from '#manager/state/history/storage';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
 import { withUnaskedLosses } from '#manager/tasks/orchestrator/unasked-losses';
 import { judgedRevisions } from '#manager/tasks/orchestrator/update/outcome';
+import { wayBackOf } from '#manager/tasks/orchestrator/update/way-back';
 import { timestampOfMs } from '#model/base/time';
 import { validateServiceSpec } from '#model/checks/service';
 import { loginOf, withLogin } from '#model/images/login';
@@ -221,11 +222,13 @@ function versionToUpdate(view: ReadTx, service: Service, meta: Meta): Meta {
 function withNewSpec(scope: ReleaseScope, stored: Service, spec: ServiceSpec): Service {
   const { view, nowMs, isRollback } = scope;
   const service = readyForMode(view, stored, spec);
+  const previous = previousOf(service, spec, scope.revisions);
   return withRelease(scope, service, {
     ...service,
     ...withAutoscaling(spec, service),
     specVersion: service.meta?.version,
-    ...previousOf(service, spec, scope.revisions),
+    ...previous,
+    wayBack: wayBackOf(view, service, spec, previous.previousSpec),
     earlierRevision: earlierRevisionOf(scope, service, spec),
     jobStatus: updatedJobStatus(service, spec, nowMs, isRollback),
     updateStatus: isRollback ? rollbackStarted(spec, nowMs) : undefined,

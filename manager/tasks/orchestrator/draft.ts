@@ -4,6 +4,7 @@
  */
 
 import { assert, must } from '#lib/assert';
+import { observedState } from '#model/base/task-state';
 import { timestampOfMs } from '#model/base/time';
 import type { Reason } from '#model/reasons/sentences';
 import { statusFor } from '#model/reasons/task';
@@ -15,6 +16,7 @@ import {
   TaskReplacement,
   TaskState,
   TaskStatus,
+  TaskVacancy,
 } from '#proto/gen/swarm';
 import { newTask } from './new-task.ts';
 import type { Adoption, Change, Plan, PlanInput, ServicePatch } from './plan.ts';
@@ -31,6 +33,7 @@ import {
 import { isOutOfReach } from './task.ts';
 import type { SpecDifference } from './update/spec-comparer.ts';
 import { isUnderWay } from './update/status.ts';
+import { vacancyOf } from './update/vacancy.ts';
 
 export class Draft {
   readonly info: PlanInput;
@@ -105,6 +108,13 @@ export class Draft {
     this.#steps.push([{ kind: 'adopt', task, adoption }]);
   }
 
+  /** Adds a step, if the task has no node yet and has become the heir of a replica that does not run. */
+  passVacancyTo(task: Task): void {
+    if (task.vacancy === TaskVacancy.INHERITED || observedState(task) >= TaskState.ASSIGNED) return;
+    const vacancy = vacancyOf(this, this.slotAt(slotKeyOf(task, this.#grouping)));
+    if (vacancy === TaskVacancy.INHERITED) this.adopt(task, { vacancy });
+  }
+
   /** Adds a step: the status of the task says why it does not start. */
   explain(task: Task, reason: Reason | undefined): void {
     const status = { ...(task.status ?? TaskStatus.create()), ...statusFor(reason) };
@@ -134,12 +144,13 @@ export class Draft {
     desired: TaskState,
     old?: Task,
   ): void {
+    const vacancy = vacancyOf(this, this.slotAt(key));
     const changes = this.#desireAll(retired, to);
     const first = this.#waitReason === undefined && old === undefined ? desired : TaskState.READY;
     const probationMs = this.probationMsOf(retired, old);
     const task = newTask(this.info, this.#service, key, first, probationMs);
     const replacement = old && TaskReplacement.create({ oldTaskId: old.id });
-    changes.push(this.#create(key, replacement ? { ...task, replacement } : task));
+    changes.push(this.#create(key, { ...task, replacement, vacancy }));
     this.#steps.push(changes);
   }
 
@@ -159,7 +170,8 @@ export class Draft {
     const key = slotKeyOf(old, this.#grouping);
     const task = newTask(this.info, this.#service, key, desired);
     const noted = this.#depart(old, { ...departure, successorId: task.id });
-    this.#steps.push([noted, this.#create(key, task)]);
+    // If it takes over without a place, the drain is the cause.
+    this.#steps.push([noted, this.#create(key, { ...task, vacancy: TaskVacancy.INHERITED })]);
   }
 
   /** Adds a step: the task is retired, and its successor takes its place. */

@@ -50,11 +50,12 @@ export type ServicePatch = Partial<
     | 'release'
     | 'dependenciesMet'
     | 'earlierRevision'
+    | 'wayBack'
   >
 >;
 
 export type Adoption = Partial<
-  Pick<Task, 'spec' | 'endpoint' | 'routePorts' | 'replacement' | 'probation'>
+  Pick<Task, 'spec' | 'endpoint' | 'routePorts' | 'replacement' | 'probation' | 'vacancy'>
 >;
 
 export type Change =

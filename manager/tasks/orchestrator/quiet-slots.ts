@@ -17,6 +17,7 @@ import type { PlanInput } from './plan.ts';
 import { activeTasks, type Grouping, type Slot, type SlotKey, slotKeyText } from './slot.ts';
 import { hasEnded, mustDrain, mustLeave, specVersionOf } from './task.ts';
 import { updateConfig } from './update/config.ts';
+import { hasMembers } from './update/members.ts';
 import { hasPassedMonitor } from './update/monitor.ts';
 import { attemptsOf, progressOf } from './update/progress.ts';
 import { isUnderWay } from './update/status.ts';
@@ -114,10 +115,10 @@ export class QuietSlots {
   }
 }
 
-/** Releases, moves, primaries, ready checks and waits for other services count over all slots. */
+/** Releases, moves, primaries, members, ready checks and waits for other services count over all slots. */
 function hasIndependentSlots(service: Service): boolean {
   if (service.primary !== undefined || hasReadyCheck(service.spec?.task)) return false;
-  if (service.awaitsData) return false;
+  if (service.awaitsData || hasMembers(service)) return false;
   if (service.runsInDocker || openRelease(service) !== undefined || isSideBySide(service))
     return false;
   if ((service.rebalance?.moves.length ?? 0) > 0 || service.earlierRevision) return false;

@@ -7,6 +7,7 @@ import { deepEqual } from '#model/base/equal';
 import { isTerminal, observedState } from '#model/base/task-state';
 import { isUnready } from '#model/probes/ready';
 import { isBlockedByOldTask, waitsForNode } from '#model/reasons/task';
+import { hasNoPlace } from '#model/updates/vacancy';
 import { type Node, NodeStatusState, type Task, TaskState } from '#proto/gen/swarm';
 import { isActive } from './task.ts';
 
@@ -44,6 +45,7 @@ export function taskMatters(
   if (task.eviction !== previous.eviction || task.stoppedFor !== previous.stoppedFor) return true;
   if (task.status?.fullNetworkId !== previous.status?.fullNetworkId) return true;
   if (isUnready(task) !== isUnready(previous)) return true;
+  if (hasNoPlace(task) !== hasNoPlace(previous) && isUpdating()) return true;
   const state = observedState(task);
   // A prepared task that is held back must say what it waits for.
   const isPrepared = task.desiredState === TaskState.READY && state === TaskState.READY;

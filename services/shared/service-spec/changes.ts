@@ -12,7 +12,7 @@ import type {
   ReferenceFileJson,
   ServiceSpecJson,
 } from '#services/shared/api-types/specs';
-import { essential, modeOf, statedOrders, withNormalLists } from './compare.ts';
+import { choosesPause, essential, modeOf, statedOrders, withNormalLists } from './compare.ts';
 import { imageLabel, stackLabel } from './stack-labels.ts';
 
 /** One field in which two specs differ. */
@@ -218,5 +218,8 @@ export function serviceChanges(
     ...differences('', '', shown(before, networkNames), shown(after, networkNames)),
     ...environmentChanges(envOf(before), envOf(after)),
     ...passwordChanges(before, after),
+    ...(choosesPause(before, after)
+      ? differences('', '', {}, { UpdateConfig: { FailureAction: 'pause' } })
+      : []),
   ];
 }

@@ -155,6 +155,15 @@ export function statedOrders(spec: ServiceSpecJson): [string, string][] {
   });
 }
 
+/**
+ * Whether `after` is the first to name `pause`, which `isSameService` takes for the default. The way
+ * back is no change: earlier versions have stored `pause` for files that do not name it.
+ */
+export function choosesPause(before: ServiceSpecJson, after: ServiceSpecJson): boolean {
+  const action = after.UpdateConfig?.FailureAction?.toLowerCase();
+  return action === 'pause' && !before.UpdateConfig?.FailureAction;
+}
+
 export function isSameService(a: ServiceSpecJson, b: ServiceSpecJson): boolean {
   return isDeepStrictEqual(comparable(a), comparable(b));
 }

@@ -160,6 +160,34 @@ export class AppsLab extends EdgeLab {
     }
   }
 
+  /**
+   * Switches the host off, and makes a change that would replace the members of a database. Checks that
+   * it stops none, and says why. The update goes on when the host is back.
+   */
+  async changeWithout(
+    host: string,
+    service: string,
+    change: () => Promise<unknown>,
+  ): Promise<void> {
+    await this.powerOff(host);
+    const serving = async (): Promise<string[]> =>
+      (await this.tasks('m1', service))
+        .filter(isServing)
+        .map(({ ID }) => ID)
+        .sort();
+    const before = await waitFor('two members', deadlineMs, async () => {
+      const ids = await serving();
+      return ids.length === 2 && ids;
+    });
+    await assert.rejects(change(), /members of one database.*--update-parallelism 2/);
+    assert.deepEqual(await serving(), before);
+    await this.powerOn(host);
+    await waitFor(`the update of ${service}`, 5 * deadlineMs, async () => {
+      const state = await this.cli('service inspect --format {{.UpdateStatus.State}}', service);
+      return state.trim() === 'completed' && (await serving()).every((id) => !before.includes(id));
+    });
+  }
+
   /** Cuts a host off until the leader has declared it down. */
   async cutShortly(host: string): Promise<void> {
     await this.lab('partition', host);

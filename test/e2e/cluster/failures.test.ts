@@ -233,6 +233,33 @@ describe('failures', () => {
     });
   });
 
+  test('worker: off, with a replica on each node → the others are updated and rolled back', async () => {
+    const three = ['m2', 'm3'].flatMap((host) => ['--constraint', `node.hostname!=${host}`]);
+    const tasks = await create('m1', 'spread', 3, ...three, '--replicas-max-per-node', '1');
+    await lab.lab('power-off', 'w2');
+    try {
+      await waitFor('w2 is down', deadlineMs, async () => (await statusOf('w2'))?.State === 'down');
+      for (const [change, env] of [
+        ['update --update-monitor 1s --env-add VERSION=2', ['VERSION=2']],
+        ['rollback', undefined],
+      ] as const) {
+        const { code, stderr } = await lab.shoal('m1', 'service', ...change.split(' '), 'spread');
+        assert.equal(code, 0, stderr);
+        assert.match(stderr, /spread\.\d had no place before/);
+        const running = await lab.awaitRunning('m1', 'spread', 2, deadlineMs);
+        assert.deepEqual(
+          running.map(({ Spec }) => Spec.ContainerSpec.Env),
+          [env, env],
+        );
+      }
+    } finally {
+      await lab.lab('power-on', 'w2');
+    }
+    await allReady('m1');
+    await lab.awaitRunning('m1', 'spread', tasks.length, deadlineMs);
+    await lab.mustDocker('m1', 'service', 'rm', 'spread');
+  });
+
   test('leader: partitioned → others accept writes, it answers but refuses writes', async (t) => {
     await allReady('m1');
     const leader = await lab.leader('m1');

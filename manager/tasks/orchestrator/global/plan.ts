@@ -22,11 +22,13 @@ import { mustDrain } from '../task.ts';
 import { adoptSpec } from '../update/adopt.ts';
 import { useProbations } from '../update/probation.ts';
 import { rollOut } from '../update/roll-out.ts';
-import { stopFailedUpdate } from '../update/update.ts';
+import { stopFailedUpdate } from '../update/stop-failed.ts';
+import { noteNewData } from '../update/way-back.ts';
 
 export function planGlobal(info: PlanInput): Plan {
   const draft = new Draft(info, 'by-node');
   useProbations(draft);
+  noteNewData(draft);
   removeTasksOfJob(draft);
   checkDependencies(draft);
   adoptSpec(draft);

@@ -17,7 +17,8 @@ import { restartTasks, startPreparedTasks } from '../restart/restart.ts';
 import { adoptSpec } from '../update/adopt.ts';
 import { useProbations } from '../update/probation.ts';
 import { rollOut } from '../update/roll-out.ts';
-import { stopFailedUpdate } from '../update/update.ts';
+import { stopFailedUpdate } from '../update/stop-failed.ts';
+import { noteNewData } from '../update/way-back.ts';
 import { advanceDrains } from './drain.ts';
 import { advanceMoves, dropMoves } from './moves.ts';
 import { scale } from './scale.ts';
@@ -25,6 +26,7 @@ import { scale } from './scale.ts';
 export function planReplicated(info: PlanInput): Plan {
   const draft = new Draft(info, 'by-number');
   useProbations(draft);
+  noteNewData(draft);
   removeTasksOfJob(draft);
   checkDependencies(draft);
   awaitEndOfJob(draft);

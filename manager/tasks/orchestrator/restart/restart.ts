@@ -64,6 +64,7 @@ function retire(draft: Draft, key: SlotKey, task: Task, mayReplace: boolean): vo
     keepsOld ||
     !(isInterrupted || (mayReplace && shouldRestart(task, slot, nowMs)))
   ) {
+    for (const other of others) draft.passVacancyTo(other);
     draft.setDesired([task], TaskState.SHUTDOWN);
     return;
   }

@@ -14,6 +14,7 @@ import { observedState } from '#model/base/task-state';
 import { timestampOfMs } from '#model/base/time';
 import { occupies } from '#model/node/occupancy';
 import { hasReadyCheck } from '#model/probes/ready';
+import { statusFor } from '#model/reasons/task';
 import { newJobStatus, updatedJobStatus } from '#model/schedule/status';
 import {
   Annotations,
@@ -39,6 +40,7 @@ import { Orchestrator } from '../orchestrator.ts';
 import { placementCheck } from '../placement.ts';
 import { type RunningTasks, settleLostTasks } from '../restart/returned-node.ts';
 import { isActive, mustDrain } from '../task.ts';
+import { wayBackOf } from '../update/way-back.ts';
 import { checkCommit } from './invariants.ts';
 
 /**
@@ -215,6 +217,7 @@ export class TestCluster {
         previousSpec: service.spec,
         previousSpecVersion: service.specVersion,
         updateStatus: undefined,
+        wayBack: wayBackOf(tx, service, spec, service.spec),
         jobStatus: updatedJobStatus(service, spec, this.clock.now()),
       });
     });
@@ -341,7 +344,8 @@ export class TestCluster {
     const now = timestampOfMs(this.clock.now());
     const old = task.status ?? TaskStatus.create();
     if (old.state === state && old.err === err) return;
-    const status = { ...old, state, err, reason: undefined, timestamp: now, appliedAt: now };
+    const { reason } = statusFor(state === TaskState.PENDING ? { code: 'no-node' } : undefined);
+    const status = { ...old, state, err, reason, timestamp: now, appliedAt: now };
     tx.update('task', { ...task, status });
   }
 

@@ -6,6 +6,7 @@
 
 import { deepEqual } from '#model/base/equal';
 import { observedState } from '#model/base/task-state';
+import { hasNoPlace } from '#model/updates/vacancy';
 import { Endpoint, type Node, type Service, type Task, TaskState } from '#proto/gen/swarm';
 import type { Draft } from '../draft.ts';
 import { placementCheck } from '../placement.ts';
@@ -33,6 +34,7 @@ function adoptTaskSpec(draft: Draft): void {
       if (difference.withGrace !== task.spec) draft.adopt(task, { spec: difference.withGrace });
       continue;
     }
+    if (hasNoPlace(task)) draft.passVacancyTo(task);
     const spec = difference.text ? service.spec?.task : task.spec;
     const endpoint = endpointFor(task, service);
     if (spec !== task.spec || endpoint !== task.endpoint) draft.adopt(task, { spec, endpoint });

@@ -9,7 +9,7 @@ import { msOfTimestamp } from '#model/base/time';
 import { isUnready, readyTimeoutMsOf, runsReady } from '#model/probes/ready';
 import { stopGraceMs } from '#model/service/defaults';
 import type { EffectiveUpdateConfig } from '#model/updates/defaults';
-import { type Task, TaskState } from '#proto/gen/swarm';
+import { type Task, TaskState, TaskVacancy } from '#proto/gen/swarm';
 import type { Draft } from '../draft.ts';
 import { reportWaitMs, stopWaitMs, updateProgressDeadlineMs } from '../limits.ts';
 import { enteredAtMs, isSuccessor, representatives, type Slot } from '../slot.ts';
@@ -23,9 +23,10 @@ import {
 } from '../task.ts';
 import { isDirty } from './dirty.ts';
 import { stopsBefore } from './stop-first.ts';
+import { isVacant } from './vacancy.ts';
 
 export type Progress =
-  /** The slot has the current spec, or its attempt was given up. */
+  /** The slot has the current spec, or its attempt was given up or passed. */
   | { readonly kind: 'done' }
   /** The slot has an old task and no attempt yet. */
   | { readonly kind: 'pending'; readonly old: readonly Task[] }
@@ -73,6 +74,7 @@ export function progressOf(draft: Draft, slot: Slot, config: EffectiveUpdateConf
   // The delay counts from the first end, or a task that keeps crashing would hold up the update.
   if (attempts.some(hasEnded)) return afterEnd(draft, attempts, config);
   if (runs) return afterStart(draft, best, config);
+  if (isVacant(slot)) return { kind: 'done' };
   // The update may have to replace other replicas before one that it has not made can be ready.
   if (isUnready(best) && !attempts.includes(best)) return { kind: 'done' };
   return whileStarting(draft, best, slot, dirty.length > 0);
@@ -90,9 +92,10 @@ export function preferred(tasks: readonly Task[]): Task | undefined {
 /**
  * When an attempt that is not ready yet counts as failed. The deadline allows for the predecessor's
  * drain and grace period, for a new leader that lacks the latest task states, and for other services
- * that this one waited for.
+ * that this one waited for. It does not count the time in which a vacant slot has no place.
  */
 export function progressDeadlineMs({ info, service }: Draft, task: Task, slot: Slot): number {
+  if (isVacant(slot)) return Infinity;
   const informedMs = info.leadsSinceMs + reportWaitMs;
   const unreadyMs = info.runTimes.unreadySinceMs(task);
   if (unreadyMs !== undefined) {
@@ -104,7 +107,8 @@ export function progressDeadlineMs({ info, service }: Draft, task: Task, slot: S
   const drainMs = Math.max(0, ...told.map((other) => drainMsOf(other, service)));
   const waitMs = updateProgressDeadlineMs + drainMs + Math.max(0, graceMs - stopWaitMs);
   const releasedMs = msOfTimestamp(service.dependenciesMet?.at);
-  const sinceMs = Math.max(enteredAtMs(slot, task, info.nowMs), releasedMs);
+  const placedMs = task.vacancy === TaskVacancy.NONE ? 0 : reportedAtMs(task);
+  const sinceMs = Math.max(enteredAtMs(slot, task, info.nowMs), releasedMs, placedMs);
   return Math.max(sinceMs + waitMs, informedMs);
 }
 

@@ -58,6 +58,7 @@ export function completed(service: Service, nowMs: number): ServicePatch {
   const release = openRelease(service);
   return {
     ...(release && { release: completedRelease(release) }),
+    wayBack: undefined,
     updateStatus: UpdateStatus.create({
       state: rollback
         ? UpdateStatusUpdateState.ROLLBACK_COMPLETED
@@ -74,7 +75,7 @@ export function completed(service: Service, nowMs: number): ServicePatch {
   };
 }
 
-/** `note` tells why a requested rollback is not possible. */
+/** `note` tells why the update is not rolled back. */
 export function paused(service: Service, failure: Failure, note = ''): ServicePatch {
   const rollback = isRollback(service);
   return {

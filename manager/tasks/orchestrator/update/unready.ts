@@ -8,33 +8,42 @@ import { type Task, UpdateConfigFailureAction } from '#proto/gen/swarm';
 import type { Draft } from '../draft.ts';
 import { activeTasks, isPreparing, type Slot } from '../slot.ts';
 import { updateConfig } from './config.ts';
+import { hasMembers, lostMemberNodes } from './members.ts';
+import { isVacant } from './vacancy.ts';
 
 /**
- * Whether the slot has a ready check, and should have a ready task but has none. The primary always
- * counts as ready: its turn comes last, so the others must not wait for it.
+ * Whether the slot has a ready check or a member, and should have a ready task but has none. The primary
+ * always counts as ready: its turn comes last, so the others must not wait for it.
  */
-export function lacksReadyTask({ service, info }: Draft, slot: Slot): boolean {
+export function lacksReadyTask(draft: Draft, slot: Slot): boolean {
+  const { service, info } = draft;
   const tasks = activeTasks(slot);
-  const isChecked = ({ spec }: Task): boolean =>
-    hasReadyCheck(spec) || hasReadyCheck(service.spec?.task);
+  const isChecked = ({ spec }: Task): boolean => hasReadyCheck(spec) || isGuarded(draft);
   const counts = (task: Task): boolean =>
     (runsReady(task) || task.id === primaryIdOf(service)) && !isDown(info.nodeOf(task.nodeId));
   return tasks.some(isChecked) && !tasks.some(counts);
 }
 
-/** The slots without a ready task; none if the service has no ready check. */
-export function unreadySlots(draft: Draft): Slot[] {
-  if (!hasReadyCheck(draft.service.spec?.task)) return [];
-  return draft.slots().filter((slot) => lacksReadyTask(draft, slot));
+function isGuarded(draft: Draft): boolean {
+  return hasReadyCheck(draft.service.spec?.task) || hasMembers(draft.service);
+}
+
+/** The slots without a ready task. One without a place counts only if the others may need it. */
+function unreadySlots(draft: Draft): Slot[] {
+  if (!isGuarded(draft)) return [];
+  const needsAll = hasMembers(draft.service);
+  return draft
+    .slots()
+    .filter((slot) => lacksReadyTask(draft, slot) && (needsAll || !isVacant(slot)));
 }
 
 /** How many ready replicas an update may stop now. It does not wait for failures that it tolerates. */
 export function spareReplicas(draft: Draft): number {
-  if (!hasReadyCheck(draft.service.spec?.task)) return Infinity;
+  if (!isGuarded(draft)) return Infinity;
   const { parallelism, failureAction, maxFailureRatio } = updateConfig(draft.service);
   if (parallelism === 0 || failureAction === UpdateConfigFailureAction.CONTINUE) return Infinity;
   const tolerated = Math.floor(maxFailureRatio * draft.slots().length);
-  return parallelism + tolerated - unreadySlots(draft).length;
+  return parallelism + tolerated - unreadySlots(draft).length - lostMemberNodes(draft).length;
 }
 
 /** Another replica may have become unready while the slot's new task was prepared. */
@@ -42,10 +51,12 @@ export function mustStay(draft: Draft, slot: Slot): boolean {
   return spareReplicas(draft) <= 0 && !lacksReadyTask(draft, slot);
 }
 
-/** Whether the slot's new task cannot start because its old one must stay. */
-export function isStuck(draft: Draft, slot: Slot): boolean {
-  const waits = (task: Task): boolean => isPreparing(slot, task) || isBlockedByOldTask(task);
-  return activeTasks(slot).some(waits) && mustStay(draft, slot);
+/** The slot's new task, if it cannot start because its old one must stay. */
+export function stuckTask(draft: Draft, slot: Slot): Task | undefined {
+  const waiting = activeTasks(slot).find(
+    (task) => isPreparing(slot, task) || isBlockedByOldTask(task),
+  );
+  return waiting && mustStay(draft, slot) ? waiting : undefined;
 }
 
 /** Completes "waiting for". Empty if all replicas are ready. */

@@ -1,11 +1,12 @@
 /**
- * The update part of a plan: moves a service's slots to its current spec, a few at a time, and
- * pauses or rolls back if too many new tasks fail. All state is in the stored objects.
+ * The update part of a plan: moves a service's slots to its current spec, a few at a time. All
+ * state is in the stored objects.
  */
 import { assert } from '#lib/assert';
-import { isJob } from '#model/service/iteration';
+import type { Reason } from '#model/reasons/sentences';
 import type { EffectiveUpdateConfig } from '#model/updates/defaults';
-import { TaskState, UpdateConfigFailureAction, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
+import { hasNoPlace } from '#model/updates/vacancy';
+import { TaskState, UpdateConfigUpdateOrder } from '#proto/gen/swarm';
 import { awaitedByUpdate } from '../depends-on/wait.ts';
 import type { Draft } from '../draft.ts';
 import { awaitedTask } from '../holds/awaited-task.ts';
@@ -15,59 +16,14 @@ import { activeTasks, type SlotKey } from '../slot.ts';
 import { specVersionOf } from '../task.ts';
 import { isRollback, updateConfig } from './config.ts';
 import { inDataOrder } from './data-order.ts';
-import { assessSlots, hasFailed } from './failure.ts';
 import { makeRoom } from './make-room.ts';
+import { memberWait, missingMember } from './members.ts';
 import { monitoringOf } from './monitor.ts';
 import { type Progress, preferred, progressOf } from './progress.ts';
-import {
-  completed,
-  type Failure,
-  isPaused,
-  isUnderWay,
-  paused,
-  rolledBack,
-  started,
-  waitFor,
-  waitingPatch,
-} from './status.ts';
+import { completed, isPaused, isUnderWay, started, waitFor, waitingPatch } from './status.ts';
 import { taskToReplace } from './stop-first.ts';
-import { awaitedReplica, isStuck, lacksReadyTask, spareReplicas } from './unready.ts';
-
-/**
- * Pauses or rolls back an update with too many failures. This must be the first part of a plan.
- * Returns true after a rollback: the spec has changed, so the service must be planned again.
- */
-export function stopFailedUpdate(draft: Draft, keys: readonly SlotKey[]): boolean {
-  const { service } = draft;
-  if (!isUnderWay(service)) return false;
-  const config = updateConfig(service);
-  if (config.failureAction === UpdateConfigFailureAction.CONTINUE) return false;
-  const slots = keys.map((key) => draft.slotAt(key));
-  const assessment = assessSlots(draft, slots, config);
-  const [failure] = assessment.failures;
-  if (failure === undefined || !hasFailed(assessment, config)) return false;
-  return handleFailure(draft, config, failure);
-}
-
-function handleFailure(
-  draft: Draft,
-  { failureAction }: EffectiveUpdateConfig,
-  failure: Failure,
-): boolean {
-  const { service, info } = draft;
-  const wantsRollback = failureAction === UpdateConfigFailureAction.ROLLBACK;
-  // A failed rollback has no spec to return to.
-  if (!wantsRollback || isRollback(service)) {
-    draft.patchService(paused(service, failure));
-    return false;
-  }
-  if (service.previousSpec === undefined || isJob(service.previousSpec)) {
-    draft.patchService(paused(service, failure, ' (there is no previous spec to roll back to)'));
-    return false;
-  }
-  draft.patchService(rolledBack(service, failure, info.nowMs));
-  return true;
-}
+import { awaitedReplica, lacksReadyTask, spareReplicas, stuckTask } from './unready.ts';
+import { isVacant } from './vacancy.ts';
 
 /** Advances the update in these slots, and records when it starts and completes. */
 export function advanceUpdate(draft: Draft, keys: readonly SlotKey[]): void {
@@ -84,9 +40,13 @@ export function advanceUpdate(draft: Draft, keys: readonly SlotKey[]): void {
   const isFree = isRollback(draft.service) || !after.some(isPending);
   const awaited = isFree ? undefined : awaitedByUpdate(draft.service, draft.info.others);
   if (awaited === undefined) startPending(draft, after, config);
-  const awaitedReport = finishIfDone(draft, after, config);
+  const awaitedAtEnd = finishIfDone(draft, after, config);
   if (!isUnderWay(draft.service)) return;
-  const reason = awaited ?? waitFor(awaitedReport || delayOf(draft, after));
+  const reason =
+    awaited ??
+    awaitedAtEnd ??
+    awaitedMember(draft, after, config) ??
+    waitFor(delayOf(draft, after));
   const patch = waitingPatch(draft.service, reason);
   if (patch !== undefined) draft.patchService(patch);
 }
@@ -95,6 +55,9 @@ function finishSlots(draft: Draft, states: readonly SlotState[]): void {
   for (const { key, progress } of states) {
     if (progress.kind === 'finish') draft.setDesired(progress.extra, TaskState.SHUTDOWN);
     makeRoom(draft, key);
+    // A member may stay away for days, and a task that is held for so long would fail the update.
+    const stuck = stuckTask(draft, draft.slotAt(key));
+    if (stuck && missingMember(draft) !== undefined) draft.remove([stuck]);
   }
 }
 
@@ -135,7 +98,7 @@ function startPending(
     else if (progress.kind === 'settling') draft.wakeAt(progress.untilMs);
     else continue;
     // A slot that waits for unready replicas must not keep the update from replacing them.
-    if (!isStuck(draft, draft.slotAt(key))) busy++;
+    if (!stuckTask(draft, draft.slotAt(key))) busy++;
   }
   const isUnready = ({ key }: SlotState): boolean => lacksReadyTask(draft, draft.slotAt(key));
   const ready = states.filter((state) => !isUnready(state));
@@ -157,7 +120,8 @@ function startPending(
       spare--;
     }
     // After an interrupted update a slot may have two old tasks, of which only one is needed.
-    const stays = startFirst ? preferred(progress.old) : taskToReplace(draft, key, []);
+    const placed = progress.old.filter((task) => !hasNoPlace(task));
+    const stays = startFirst ? preferred(placed) : taskToReplace(draft, key, []);
     const retired = progress.old.filter((task) => task !== stays);
     replaceTasks(draft, key, retired);
     busy++;
@@ -216,10 +180,28 @@ function delayOf(draft: Draft, states: readonly SlotState[]): string {
   }
   for (const { key } of states.filter(isPending))
     reason ||= awaitedDrain(draft, key) || blockingNode(draft, key) || awaitedAnswers(draft, key);
+  return reason || (lacksSpare(draft, states) ? awaitedReplica(draft) : '');
+}
+
+/** Whether the update stands still because no further replica may stop. */
+function lacksSpare(draft: Draft, states: readonly SlotState[]): boolean {
   const isMoving = states.some(
-    ({ key, progress }) => progress.kind === 'starting' && !isStuck(draft, draft.slotAt(key)),
+    ({ key, progress }) => progress.kind === 'starting' && !stuckTask(draft, draft.slotAt(key)),
   );
-  return reason || (isMoving || spareReplicas(draft) > 0 ? '' : awaitedReplica(draft));
+  return !isMoving && spareReplicas(draft) <= 0;
+}
+
+function awaitedMember(
+  draft: Draft,
+  states: readonly SlotState[],
+  { parallelism }: EffectiveUpdateConfig,
+): Reason | undefined {
+  const member = missingMember(draft);
+  if (member === undefined || !lacksSpare(draft, states)) return undefined;
+  const isHeld = (state: SlotState): boolean =>
+    isPending(state) && !lacksReadyTask(draft, draft.slotAt(state.key));
+  if (!states.some(isHeld)) return undefined;
+  return memberWait(draft, member, parallelism - spareReplicas(draft) + 1);
 }
 
 /** Completes the update after its monitor period. Returns what it waits for, if that is unusual. */
@@ -227,16 +209,22 @@ function finishIfDone(
   draft: Draft,
   states: readonly SlotState[],
   { monitorMs }: EffectiveUpdateConfig,
-): string {
+): Reason | undefined {
   assert(isUnderWay(draft.service), 'only an update under way completes');
   // The delay separates two batches, so none follows the last one.
-  if (states.some(({ progress }) => !['done', 'settling'].includes(progress.kind))) return '';
+  if (states.some(({ progress }) => !['done', 'settling'].includes(progress.kind)))
+    return undefined;
   const keys = states.map(({ key }) => key);
+  if (keys.length > 0 && keys.every((key) => isVacant(draft.slotAt(key)))) {
+    // No task has tried the spec, so it must not count as one that has worked.
+    draft.spanSlots();
+    return { code: 'place-awaited' };
+  }
   const monitoring = monitoringOf(draft, keys, monitorMs);
   if (monitoring.kind === 'open') {
     draft.wakeAt(monitoring.lookAgainMs);
-    return monitoring.awaited;
+    return waitFor(monitoring.awaited);
   }
   draft.patchService(completed(draft.service, draft.info.nowMs));
-  return '';
+  return undefined;
 }

@@ -406,9 +406,12 @@ function rollout(kind: 'update' | 'rollback', failureActions: readonly string[])
       },
       {
         flags: `--${kind}-failure-action <string>`,
-        text: 'What to do when too many new tasks fail',
+        text:
+          kind === 'update'
+            ? 'What to do when too many new tasks fail; by default pause, or roll back if no task is left'
+            : 'What to do when too many new tasks fail',
         choices: failureActions,
-        initial: 'pause',
+        ...(kind === 'rollback' && { initial: 'pause' }),
       },
       {
         flags: `--${kind}-order <string>`,

@@ -45,7 +45,6 @@ async function updated(
 const rollout = {
   Parallelism: 1,
   Monitor: 5e9,
-  FailureAction: 'pause',
   MaxFailureRatio: 0,
   Order: 'stop-first',
 };

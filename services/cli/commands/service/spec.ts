@@ -131,11 +131,10 @@ function applyRestart(spec: ServiceSpecJson, flags: ServiceFlags): void {
   spec.TaskTemplate.RestartPolicy = { ...spec.TaskTemplate.RestartPolicy, ...policy };
 }
 
-/** The docker client sends these values as soon as one of the flags is given. */
+/** The docker client sends these values as soon as one of the flags is given, and also `pause`. */
 const rolloutDefaults: UpdateConfigJson = {
   Parallelism: 1,
   Monitor: 5e9,
-  FailureAction: 'pause',
   MaxFailureRatio: 0,
 };
 

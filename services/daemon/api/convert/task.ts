@@ -6,6 +6,7 @@ import { primaryIdOf } from '#model/probes/primary';
 import { isUnready } from '#model/probes/ready';
 import type { Reason } from '#model/reasons/sentences';
 import { reasonOf, statusFor } from '#model/reasons/task';
+import { hadNoPlace } from '#model/updates/vacancy';
 import { errorWithVolumeNote } from '#model/volumes/replica-volumes';
 import { type Service, type Task, TaskSpec, TaskState } from '#proto/gen/swarm';
 import { encodeOrEmpty } from './codec.ts';
@@ -102,5 +103,6 @@ export function taskJson(task: Task, service?: Service) {
     ...ifSet('ReleaseRole', releaseRoleOf(service, task)),
     ...(primaryIdOf(service) === task.id ? { Primary: true } : {}),
     ...(isUnready(task) ? { Unready: true } : {}),
+    ...(hadNoPlace(task) ? { HadNoPlace: true } : {}),
   };
 }

@@ -9,7 +9,7 @@ import type { ServiceJson } from '#services/shared/api-types/cluster';
 import type { ServiceSpecJson } from '#services/shared/api-types/specs';
 import { fullName } from '#services/shared/compose/specs/scope';
 import { isDataVersion, serviceChanges } from '#services/shared/service-spec/changes';
-import { isSameService } from '#services/shared/service-spec/compare';
+import { choosesPause, isSameService } from '#services/shared/service-spec/compare';
 import { withMasksFilled } from '#services/shared/service-spec/masked';
 import { withPinnedImage } from '#services/shared/service-spec/pinned-image';
 import { chooseRoutePorts } from '#services/shared/service-spec/route-ports';
@@ -210,7 +210,8 @@ export async function deployService(
   }
   const mayBeViewer = dryRun === true && !(client instanceof DryRunClient);
   const stored = mayBeViewer ? withMasksFilled(before.Spec, body) : before.Spec;
-  if (isSameService(withoutJobNames(body), withoutJobNames(stored))) {
+  const isSame = isSameService(withoutJobNames(body), withoutJobNames(stored));
+  if (isSame && !choosesPause(stored, body)) {
     const isReal = dryRun !== true && !(client instanceof DryRunClient);
     if (isReal && Object.keys(headers).length > 0 && (await renewLogin(context, before, headers))) {
       context.print(`Renewing the registry login of service ${spec.Name}\n`);

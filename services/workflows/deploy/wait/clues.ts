@@ -28,7 +28,8 @@ export type Clue =
 function isUnplaced({ service, tasks }: Observation): boolean {
   if (tasks.length === 0) return isGlobal(service);
   return tasks.some(
-    ({ Status, DesiredState }) =>
+    ({ Status, DesiredState, HadNoPlace }) =>
+      !HadNoPlace &&
       ['new', 'pending'].includes(Status.State) &&
       Boolean(Status.Err) &&
       !['shutdown', 'remove'].includes(DesiredState),

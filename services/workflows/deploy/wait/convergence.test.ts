@@ -97,7 +97,7 @@ describe('checkConvergence', () => {
   for (const [title, service, tasks, [running, desired, converged]] of table) {
     test(`${title} → ${running} of ${desired}${converged ? ', converged' : ''}`, () => {
       const verdict = checkConvergence(service, tasks.map(taskOf), new Set(['down']));
-      assert.deepEqual(verdict, { running, desired, converged });
+      assert.deepEqual(verdict, { running, desired, passed: [], converged });
     });
   }
 });

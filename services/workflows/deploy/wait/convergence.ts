@@ -39,6 +39,8 @@ export interface Convergence {
   readonly running: number;
   /** Undefined while a global service has no tasks yet. */
   readonly desired: number | undefined;
+  /** The tasks of the replicas that had no place before, and have none now. They need not run. */
+  readonly passed: readonly TaskJson[];
   readonly converged: boolean;
 }
 
@@ -190,15 +192,27 @@ export function checkConvergence(
       () => true,
     );
     const running = perNode.filter((task) => counts(task) && isUp(task)).length;
-    if (perNode.length === 0) return { running, desired: undefined, converged: false };
+    const passed = perNode.filter(hadNoPlace);
+    if (perNode.length === 0) return { running, desired: undefined, passed, converged: false };
     // Nodes that the update has not reached yet have no task of the current spec.
-    const isPartial = ['updating', 'rollback_started'].includes(service.UpdateStatus?.State ?? '');
-    const converged = running === perNode.length && !isPartial;
-    return { running, desired: perNode.length, converged };
+    const converged = running + passed.length === perNode.length && !isUpdating(service);
+    return { running, desired: perNode.length, passed, converged };
   }
   const desired = Replicated?.Replicas ?? 1;
-  const running = newestBy(tasks, ({ Slot = 0 }) => Slot, isUp).filter(counts).length;
-  return { running, desired, converged: running === desired };
+  const perSlot = newestBy(tasks, ({ Slot = 0 }) => Slot, isUp);
+  const running = perSlot.filter(counts).length;
+  const passed = perSlot.filter(hadNoPlace);
+  return { running, desired, passed, converged: running + passed.length === desired };
+}
+
+export function hadNoPlace({ HadNoPlace }: TaskJson): boolean {
+  return HadNoPlace === true;
+}
+
+/** False for an update that stays open only because none of its replicas has a place. */
+export function isUpdating({ UpdateStatus }: ServiceJson): boolean {
+  const isOpen = ['updating', 'rollback_started'].includes(UpdateStatus?.State ?? '');
+  return isOpen && UpdateStatus?.Reason?.WaitCode !== 'place-awaited';
 }
 
 export type Rollout =

@@ -1,10 +1,22 @@
 /** Renders a reason why tasks do not run, with what would help. */
+import type { TaskJson } from '#services/shared/api-types/cluster';
 import type { ProblemJson, RefusalJson } from '#services/shared/api-types/history';
+import { isGlobal } from './convergence.ts';
+import type { Observation } from './observe.ts';
 
 /** Tasks or nodes that are named without `--no-trunc`. */
 const namesMax = 4;
 
-function listText(names: readonly string[], count: number, trunc: boolean): string {
+export type Place = Pick<Observation, 'service' | 'nodes'>;
+
+/** The name of the task's replica, such as `web.1`, and that of its node. */
+export function namesOf({ service, nodes }: Place, task: TaskJson): { task: string; node: string } {
+  const { NodeID = '', Slot = 0 } = task;
+  const node = nodes.find(({ ID }) => ID === NodeID)?.Description.Hostname || NodeID;
+  return { task: `${service.Spec.Name}.${isGlobal(service) ? node : Slot}`, node };
+}
+
+export function listText(names: readonly string[], count: number, trunc: boolean): string {
   const shown = trunc ? names.slice(0, namesMax) : names;
   return `${shown.join(', ')}${count > shown.length ? ` and ${count - shown.length} more` : ''}`;
 }

@@ -13,7 +13,8 @@ import type { ExplanationJson } from '#services/shared/api-types/history';
 import { type Api, hasStatus, path } from '#services/shared/client/api';
 import { readOnlyAdvice } from '../paths/read-only-advice.ts';
 import { type Clue, Clues, followedTasksMax } from './clues.ts';
-import { isGlobal, slotOf } from './convergence.ts';
+import { slotOf } from './convergence.ts';
+import { namesOf, type Place } from './explanation.ts';
 import { failureText, isFailure, withoutIds } from './failures.ts';
 import type { Observation } from './observe.ts';
 import { codeOf } from './reasons.ts';
@@ -45,14 +46,6 @@ export interface InquiryDeps {
   readonly requests: Limiter;
   readonly streams: Limiter;
   report(report: Report): void;
-}
-
-type Place = Pick<Observation, 'service' | 'nodes'>;
-
-function namesOf({ service, nodes }: Place, task: TaskJson): Pick<FailureReport, 'task' | 'node'> {
-  const { NodeID = '', Slot = 0 } = task;
-  const node = nodes.find(({ ID }) => ID === NodeID)?.Description.Hostname || NodeID;
-  return { task: `${service.Spec.Name}.${isGlobal(service) ? node : Slot}`, node };
 }
 
 export class Inquiry {

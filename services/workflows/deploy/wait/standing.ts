@@ -9,6 +9,7 @@ import {
   checkConvergence,
   checkJob,
   endedSlots,
+  hadNoPlace,
   hasEnded,
   hasFailed,
   isJob,
@@ -60,6 +61,8 @@ export interface Standing {
   readonly line: string;
   /** Tasks that run, or have completed and are not restarted. */
   readonly count: number;
+  /** The tasks of the replicas that had no place before. The service is complete without them. */
+  readonly passed: readonly TaskJson[];
   readonly isComplete: boolean;
   /** Whether a task is starting or a job is running, which may be what other services need. */
   readonly isBusy: boolean;
@@ -95,6 +98,7 @@ function isHindered(task: TaskJson): boolean {
  */
 function reasonOf(tasks: readonly TaskJson[]): string {
   const waiting = tasks
+    .filter((task) => !hadNoPlace(task))
     .filter((task) => isReleased(task) || task.DesiredState === 'ready')
     .filter(({ Status, Unready }) => Unready || !['running', 'complete'].includes(Status.State))
     .sort((a, b) => (a.CreatedAt < b.CreatedAt ? 1 : -1))
@@ -138,7 +142,7 @@ function obstacleOf(seen: Observation, hasNoTasks: boolean, hold?: Hold): Proble
   const isInVain = hold?.code === 'service-missing' || hold?.code === 'service-result-unknown';
   if (hold !== undefined) return isInVain ? { what, reason: hold.text } : undefined;
   if (hasNoTasks) return { what, reason: 'no node takes any' };
-  const open = seen.tasks.filter((task) => !hasEnded(task));
+  const open = seen.tasks.filter((task) => !hasEnded(task) && !hadNoPlace(task));
   const blocked = open.find(
     (task) => isReleased(task) && task.Status.State !== 'running' && isHindered(task),
   );
@@ -160,7 +164,7 @@ function notRestarted(
   return { what, reason: first.Status.Err || first.Status.State, advice, taskId: first.ID };
 }
 
-type Counts = Pick<Standing, 'line' | 'count' | 'isComplete' | 'deadEnd'> & {
+type Counts = Pick<Standing, 'line' | 'count' | 'passed' | 'isComplete' | 'deadEnd'> & {
   readonly total: number | undefined;
 };
 
@@ -172,6 +176,7 @@ function jobCounts({ service }: Observation, job: JobProgress, reason: string): 
   return {
     line: total === undefined ? noTasksText : line,
     count: completed,
+    passed: [],
     total,
     isComplete: job.isOver && failed.length === 0,
     deadEnd: notRestarted(failed, total, advice),
@@ -194,7 +199,7 @@ function countText(
 function serviceCounts(seen: Observation, reason: string): Counts {
   const { service, tasks, allTasks } = seen;
   const down = nodesThat(seen, ({ Status }) => Status.State === 'down');
-  const { running, desired, converged } = checkConvergence(service, tasks, down);
+  const { running, desired, passed, converged } = checkConvergence(service, tasks, down);
   const current = new Set(tasks.map(({ ID }) => ID));
   const old = allTasks.filter(
     ({ ID, Status, DesiredState, NodeID = '' }) =>
@@ -215,10 +220,18 @@ function serviceCounts(seen: Observation, reason: string): Counts {
   return {
     line: converged || reason === '' ? text : `${text} (${reason})`,
     count: running,
+    passed,
     total: desired,
     isComplete: converged,
-    deadEnd: notRestarted(failed, desired, advice),
+    deadEnd: notRestarted(failed, desired, advice) ?? missingMemberOf(service),
   };
+}
+
+function missingMemberOf(service: ServiceJson): Problem | undefined {
+  const { WaitCode, Wait: reason = '' } = updateReasonOf(service);
+  return WaitCode === 'member-missing'
+    ? { what: 'no further replica is stopped', reason }
+    : undefined;
 }
 
 /** Set if the last task of a slot has completed, but may have failed. */

@@ -30,6 +30,8 @@ export interface Verdict {
   /** Whether it is on its way or has come further, which may be what other services need. */
   readonly moves?: boolean;
   readonly held?: Standing['held'];
+  /** It is done, but has replicas without a place. Other services may still wait for those. */
+  readonly isPartial?: boolean;
   /** What the user should know about a success. */
   readonly warnings?: readonly string[];
   /** What the user can do next after a success, as sentences. */

@@ -146,7 +146,8 @@ class Wait {
   /** Reads one service after the other, so that a large stack needs only one connection. */
   async #look(): Promise<void> {
     const observer = new Observer(this.#context.client());
-    const judged = new Set(this.#watched.map(({ target }) => target.name.toLowerCase()));
+    const whole = this.#watched.filter(({ verdict }) => verdict.isPartial !== true);
+    const judged = new Set(whole.map(({ target }) => target.name.toLowerCase()));
     for (const watched of this.#watched) {
       const seen = await observer.observe(watched.target.id);
       const nowMs = this.#context.nowMs();

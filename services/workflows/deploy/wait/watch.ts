@@ -1,11 +1,21 @@
 /** Judges one service over time: whether it has arrived, cannot arrive, or needs longer. Pure. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { compareNatural } from '#lib/text/natural';
 import { nsPerMs } from '#lib/time-units';
 import { stoppedFirstNote } from '#model/reasons/sentences';
 import type { ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
-import { hasEnded, hasFailed, isJob, mayComplete, rolloutOf } from './convergence.ts';
+import {
+  hadNoPlace,
+  hasEnded,
+  hasFailed,
+  isJob,
+  isUpdating,
+  mayComplete,
+  rolloutOf,
+} from './convergence.ts';
 import { nextRunText } from './display.ts';
+import { listText, namesOf } from './explanation.ts';
 import { Failures, type News } from './failures.ts';
 import type { Observation } from './observe.ts';
 import { codeOf, updateReasonOf } from './reasons.ts';
@@ -36,8 +46,14 @@ function warningsOf(tasks: readonly TaskJson[], { isUnchanged }: Goal): string[]
   return [...new Set(running.flatMap(({ Status }) => Status.Err || []))];
 }
 
-function isUpdating({ UpdateStatus }: ServiceJson): boolean {
-  return ['updating', 'rollback_started'].includes(UpdateStatus?.State ?? '');
+/** Names the replicas that had no place before, once for each cause. */
+function placeWarnings({ service, nodes }: Observation, passed: readonly TaskJson[]): string[] {
+  const byCause = Map.groupBy(passed, ({ Status }) => Status.Err);
+  return [...byCause].map(([cause, tasks]) => {
+    const names = tasks.map((task) => namesOf({ service, nodes }, task).task).sort(compareNatural);
+    const subject = `${listText(names, names.length, true)} had no place before`;
+    return `${subject}, and ${names.length === 1 ? 'waits' : 'wait'} for one: ${cause}`;
+  });
 }
 
 /** An unready task keeps running, so only a command ends this state. */
@@ -109,7 +125,7 @@ export class Watch {
       this.#deadEnd(standing, nowMs) ??
       (this.#isPatient ? undefined : (news.cannotStart ?? late));
     if (failure !== undefined) return { kind: 'failed', line, problem: failure };
-    if (this.#isStable(seen, standing, nowMs)) return this.#arrive(seen, line);
+    if (this.#isStable(seen, standing, nowMs)) return this.#arrive(seen, standing);
     const isBusy = standing.isBusy || unready.isAwaited;
     const moves = standing.count > this.#countMax || (isBusy && !this.#failures.hasLoop);
     this.#countMax = Math.max(this.#countMax, standing.count);
@@ -118,8 +134,14 @@ export class Watch {
   }
 
   #standingOf(seen: Observation): Standing {
-    const standing = standingOf(seen);
-    if (this.#goal.mustComplete !== true || !mayComplete(seen.service)) return standing;
+    const { isDependency, mustComplete } = this.#goal;
+    // A service that another one needs is not excused for a replica without a place.
+    const tasks =
+      isDependency || mustComplete
+        ? seen.tasks.map(({ HadNoPlace: _, ...task }) => task)
+        : seen.tasks;
+    const standing = standingOf({ ...seen, tasks });
+    if (mustComplete !== true || !mayComplete(seen.service)) return standing;
     const runs = seen.tasks.some(
       ({ Status, DesiredState }) => Status.State === 'running' && DesiredState === 'running',
     );
@@ -151,7 +173,7 @@ export class Watch {
     return { kind: 'failed', line, problem: { what: line, reason: '', advice } };
   }
 
-  #arrive(seen: Observation, line: string): Verdict {
+  #arrive(seen: Observation, { line, passed }: Standing): Verdict {
     const { service, tasks } = seen;
     this.#failures.clear();
     const problem = unknownResultOf(seen);
@@ -165,8 +187,12 @@ export class Watch {
         ? `Job ${service.ID} completed`
         : `Service ${service.ID} converged`;
       const hadNoRoom = !this.#goal.isUnchanged && updateReasonOf(service).StoppedFirst;
-      const warnings = [...warningsOf(tasks, this.#goal), ...(hadNoRoom ? [stoppedFirstNote] : [])];
-      return { kind: 'done', line: `${line}\n${end}`, warnings };
+      const warnings = [
+        ...warningsOf(tasks, this.#goal),
+        ...placeWarnings(seen, passed),
+        ...(hadNoRoom ? [stoppedFirstNote] : []),
+      ];
+      return { kind: 'done', line: `${line}\n${end}`, warnings, isPartial: passed.length > 0 };
     }
     this.#isPaused = false;
     this.#stable = undefined;
@@ -202,7 +228,9 @@ export class Watch {
   /** Whether the same tasks have been running for long enough. */
   #isStable(seen: Observation, standing: Standing, nowMs: number): boolean {
     if (isJob(seen.service)) return standing.isComplete;
-    const wanted = seen.tasks.filter((task) => !['shutdown', 'remove'].includes(task.DesiredState));
+    const wanted = seen.tasks.filter(
+      (task) => !['shutdown', 'remove'].includes(task.DesiredState) && !hadNoPlace(task),
+    );
     // A paused stop-first update has given up its tasks, so only a new attempt can tell more.
     if (this.#isPaused && wanted.length === 0) return standing.deadEnd === undefined;
     const live = wanted.filter((task) => !hasEnded(task));

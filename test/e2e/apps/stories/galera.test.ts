@@ -56,6 +56,14 @@ describe('a Galera cluster', () => {
     await survives(() => lab.planned(() => lab.deploy('galera', 'galera')));
   });
 
+  test('a new image while a node is off → no member stops until it is back', async () => {
+    const { host } = await lab.placeOf('galera_db', 3);
+    await lab.changeImage('mariadb:11.4');
+    await survives(() =>
+      lab.changeWithout(host, 'galera_db', () => lab.deploy('galera', 'galera')),
+    );
+  });
+
   test('a short cut → the member stays, and catches up', async () => {
     const place = await lab.placeOf('galera_db', 2);
     await survives(() => lab.cutShortly(place.host));

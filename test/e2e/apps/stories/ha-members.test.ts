@@ -95,6 +95,13 @@ describe('the members of PostgreSQL', () => {
     });
   }
 
+  test('a new image while a node is off → no member stops until it is back', async (t) => {
+    await lab.changeImage('shoal-postgres:17');
+    const deploy = (): Promise<string> =>
+      lab.deploy('postgres-ha', 'shop', 'shop.test', '--rebuild-parts');
+    await lab.withCustomers(t, () => lab.changeWithout('m3', 'shop_db', deploy));
+  });
+
   test('Patroni hangs on the primary → a replica takes over, and the member is restarted', async (t) => {
     const { task } = await lab.database.primary();
     const changes = await lab.withCustomers(t, async () => {

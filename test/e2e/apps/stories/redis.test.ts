@@ -91,6 +91,15 @@ describe('Redis with Sentinel', () => {
     );
   });
 
+  test('a new image while a node is off → no member stops until it is back', async (t) => {
+    await lab.changeImage('redis:7.2');
+    const deploy = (): Promise<string> => lab.deploy('redis-ha', 'queue');
+    await survives(t, async () => {
+      await lab.changeWithout('w3', 'queue_redis', deploy);
+      await deploy();
+    });
+  });
+
   test('all members lose power → they return with all entries', (t) =>
     survives(t, async () => {
       await Promise.all(slots.map((slot) => lab.lab('power-cut', `w${slot}`)));

@@ -6,6 +6,7 @@ import { restartPolicyOf } from '#model/service/defaults';
 import { dependenciesOf } from '#model/service/depends-on';
 import {
   type EffectiveUpdateConfig,
+  isFailureActionOpen,
   rollbackConfigOf,
   updateConfigOf,
 } from '#model/updates/defaults';
@@ -251,13 +252,32 @@ class UpdateJudge {
     const facts = `${nameOf(service)}: ${service.updateStatus?.message}`;
     cluster.count(isPaused(service) ? 'paused updates' : 'automatic rollbacks');
     const { previousSpec } = before;
-    const rollsBack = failureAction === ROLLBACK && !isRollback(before) && previousSpec;
+    const isOwnChoice = isFailureActionOpen(before.spec) && isRollback(service);
+    if (isOwnChoice) this.#checkWayBack(before, facts);
+    const rollsBack =
+      (failureAction === ROLLBACK || isOwnChoice) && !isRollback(before) && previousSpec;
     const isRight = rollsBack
       ? isRollback(service) && isDeepStrictEqual(service.spec?.task, previousSpec.task)
       : isPaused(service) && failureAction !== CONTINUE;
     if (!isRight) cluster.fail('a failed update does what its failure action says', facts);
     if (this.#log.slotsOf(service.id).some((slot) => hasFailedAttempt(before, slot))) return;
     cluster.fail('an update fails only if a new task has failed', facts);
+  }
+
+  #checkWayBack(before: Service, facts: string): void {
+    const cluster = this.#cluster;
+    cluster.count('rollbacks without a failure action');
+    const records = this.#log.slotsOf(before.id).flat();
+    const isLater = ({ task }: TaskRecord): boolean =>
+      revisionOf(task) > (before.previousSpecVersion?.index ?? 0);
+    const hasData = ({ task }: TaskRecord): boolean =>
+      task.spec?.container?.mounts.some(({ source }) => source !== '') === true;
+    if (records.some((it) => isLater(it) && hasData(it) && it.runningMs !== undefined)) {
+      cluster.fail('no update goes back unasked onto data that may have changed', facts);
+    }
+    if (records.some((it) => !isLater(it) && isWanted(it.task) && this.#serves(before, it))) {
+      cluster.fail('an update goes back unasked only if no task is left', facts);
+    }
   }
 }
 

@@ -19,7 +19,7 @@ import { readerOf } from '../reader.ts';
 import { fieldsOf, record } from '../record.ts';
 import { float32, list, optional, plainDuration, uint64, word } from '../values.ts';
 import { annotationFields, port } from './common.ts';
-import { withOpenOrders, withoutOpenOrder } from './open-order.ts';
+import { withOpenChoices, withoutOpenChoices } from './open-choices.ts';
 import { networkAttachment, taskTemplate } from './task-spec.ts';
 
 const ofUpdate = fieldsOf<UpdateConfig>();
@@ -52,7 +52,7 @@ const updateFields = record(UpdateConfig, [
 
 const updateConfig: typeof updateFields = {
   ...updateFields,
-  encode: (config) => withoutOpenOrder(updateFields.encode(config), config),
+  encode: (config) => withoutOpenChoices(updateFields.encode(config), config),
 };
 
 const ofEndpoint = fieldsOf<EndpointSpec>();
@@ -119,7 +119,7 @@ const fields = record(ServiceSpec, [
 export const serviceSpec: typeof fields = {
   ...fields,
   decode: (value, path) => {
-    const spec = withOpenOrders(fields.decode(value, path), readerOf(value, path));
+    const spec = withOpenChoices(fields.decode(value, path), readerOf(value, path));
     // The checks of a user's rights read the spec before the leader validates it.
     validateSize(ServiceSpec.encode(spec));
     const modes = [spec.replicated, spec.global, spec.replicatedJob, spec.globalJob];

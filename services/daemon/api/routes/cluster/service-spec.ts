@@ -14,7 +14,7 @@ import {
   type Service,
   type ServiceSpec,
 } from '#proto/gen/swarm';
-import { isSameService } from '#services/shared/service-spec/compare';
+import { choosesPause, isSameService } from '#services/shared/service-spec/compare';
 import { chooseRoutePorts } from '#services/shared/service-spec/route-ports';
 import { specJson } from '../../convert/history.ts';
 import { serviceSpec } from '../../convert/spec/service-spec.ts';
@@ -137,7 +137,9 @@ export function withRoutePorts(
 export function withStoredNotation(spec: ServiceSpec, { spec: stored }: Service): ServiceSpec {
   if (stored === undefined || stackOf(stored.annotations) === '') return spec;
   if (!spec.task?.container?.image || !stored.task?.container?.image) return spec;
-  return isSameService(specJson(spec), specJson(stored)) ? stored : spec;
+  const before = specJson(stored);
+  const after = specJson(spec);
+  return isSameService(after, before) && !choosesPause(before, after) ? stored : spec;
 }
 
 /** Adds the registry credentials of the request, if there are any. */

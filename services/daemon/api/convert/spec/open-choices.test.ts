@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withDefaults } from '#model/updates/defaults';
+import { isFailureActionOpen, withDefaults } from '#model/updates/defaults';
+import { serviceChanges } from '#services/shared/service-spec/changes';
 import { isSameService } from '#services/shared/service-spec/compare';
 import { specJson } from '../history.ts';
 import { serviceSpec } from './service-spec.ts';
@@ -36,4 +37,25 @@ test('update order: a stack file gains stop-first → a change only with routes'
     return isSameService(json(''), json('stop-first'));
   };
   assert.deepEqual([isSame(routed), isSame({})], [false, true]);
+});
+
+test('failure action: sent, read and sent again → only an absent one is no choice', () => {
+  for (const FailureAction of [undefined, '', 'pause', 'rollback']) {
+    const body = { Name: 'web', UpdateConfig: { Parallelism: 2, FailureAction } };
+    const json = specJson(serviceSpec.decode(body, ''));
+    assert.equal(json.UpdateConfig?.FailureAction, FailureAction || undefined);
+    const spec = serviceSpec.decode(json, '');
+    assert.equal(isFailureActionOpen(spec), !FailureAction);
+    const shown = specJson(withDefaults(spec)).UpdateConfig?.FailureAction;
+    assert.equal(shown, FailureAction || 'pause');
+  }
+});
+
+test('failure action: a stack file gains pause → a change, but not if a stored one is absent', () => {
+  const json = (FailureAction: string): ReturnType<typeof specJson> =>
+    specJson(serviceSpec.decode({ ...sent({}, ''), UpdateConfig: { FailureAction } }, ''));
+  const fields = (before: string, after: string): string[] =>
+    serviceChanges(json(before), json(after)).map(({ Field }) => Field);
+  assert.deepEqual(fields('', 'pause'), ['UpdateConfig.FailureAction']);
+  assert.deepEqual(fields('pause', ''), []);
 });
