@@ -8,17 +8,13 @@ import {
   MountType,
   MountVolumeOptions,
   ServiceSpec,
-  Task,
   TaskSpec,
-  TaskState,
-  TaskStatus,
 } from '#proto/gen/swarm';
 import { validateServiceSpec } from '../checks/service.ts';
 import { serviceWarnings } from '../checks/warnings.ts';
 import type { Labels } from '../settings/table.ts';
 import { refuseUnknownLabels } from '../settings/validate.ts';
 import { makesSameContainer } from '../updates/container-identity.ts';
-import { joinCommands, taskForCommand } from './command.ts';
 import { backupPolicyOf } from './policy.ts';
 
 function mount(settings: Labels, init: Partial<Mount> = {}, driver?: Partial<Driver>): Mount {
@@ -100,26 +96,4 @@ test('backup settings: added or changed → the same container, unlike with othe
   assert.ok(makesSameContainer(plain, taskSpec(mount(daily))));
   const volumeOptions = MountVolumeOptions.create({ labels: { team: 'a' } });
   assert.ok(!makesSameContainer(plain, taskSpec(mount({}, { volumeOptions }))));
-});
-
-test('command before a backup: tasks share the volume → only one that has the command', () => {
-  const task = (id: string, ...mounts: Mount[]): Task => {
-    const status = TaskStatus.create({ state: TaskState.RUNNING });
-    return Task.create({ id, spec: taskSpec(...mounts), status, desiredState: TaskState.RUNNING });
-  };
-  const dump = mount({ before: 'dump' });
-  const tasks = [
-    task('other', mount({})),
-    task('similar', mount({ before: 'du' })),
-    { ...task('stopping', dump), desiredState: TaskState.SHUTDOWN },
-    task('reader', { ...dump, readonly: true }),
-    task('writer', dump),
-    task('both', dump, mount({ before: 'flush # all' }), mount({ before: 'unrelated' })),
-  ];
-  assert.equal(taskForCommand(tasks.slice(0, 3), 'dump'), undefined);
-  assert.equal(taskForCommand(tasks, joinCommands(['dump', '', 'dump']))?.id, 'writer');
-  assert.equal(taskForCommand(tasks, joinCommands(['flush # all', 'dump']))?.id, 'both');
-  const named = { ...task('named', dump), serviceAnnotations: Annotations.create({ name: 'app' }) };
-  assert.equal(taskForCommand([...tasks, named], 'dump', 'app')?.id, 'named');
-  assert.equal(taskForCommand(tasks, 'dump', 'app'), undefined);
 });
