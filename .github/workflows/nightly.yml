@@ -36,6 +36,22 @@ jobs:
           name: ${{ matrix.name }}
           command: ${{ matrix.command }}
 
+  # Ubuntu's kernel and its AppArmor profiles label containers differently from Debian's.
+  apparmor:
+    runs-on: ubuntu-26.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      # Shoal keeps the profile of a running Engine.
+      - run: sudo systemctl stop docker.socket docker.service
+      - run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_unconfined=1
+      - uses: ./.github/actions/as-root
+        with:
+          name: apparmor
+          command: test/e2e/systems/apparmor.sh
+
   seeds:
     runs-on: ubuntu-24.04
     timeout-minutes: 90

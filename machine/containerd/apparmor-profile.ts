@@ -5,6 +5,13 @@
 
 export const appArmorProfileName = 'docker-default';
 
+/**
+ * What the processes of a container can be labelled. With Ubuntu's setting
+ * `kernel.apparmor_restrict_unprivileged_unconfined`, the kernel stacks the profile on the label of
+ * an unconfined runtime.
+ */
+const ownLabels = [appArmorProfileName, `${appArmorProfileName}//&unconfined`];
+
 export interface AppArmorLibrary {
   /** Whether /etc/apparmor.d has this file. */
   readonly hasAbi3: boolean;
@@ -48,8 +55,10 @@ export function renderAppArmorProfile(library: AppArmorLibrary): string {
     'network,',
     'deny network alg,',
     ...[...senders].map((peer) => `signal (receive) peer=${JSON.stringify(peer)},`),
-    `signal (send, receive) peer=${appArmorProfileName},`,
-    `ptrace (read, readby, trace, tracedby) peer=${appArmorProfileName},`,
+    ...ownLabels.flatMap((peer) => [
+      `signal (send, receive) peer="${peer}",`,
+      `ptrace (read, readby, trace, tracedby) peer="${peer}",`,
+    ]),
     ...denials,
   ];
   return [

@@ -111,12 +111,33 @@ describe('AppArmor profile of containers', () => {
     const state = await withFiles(enabled, (root) => ensureAppArmor(root, load));
     assert.deepEqual(state, { profile: 'docker-default', warning: undefined });
   });
-  it('profile already loaded, perhaps by Docker → used unchanged', async () => {
-    const { profile, loaded } = await ensure({
-      ...enabled,
-      [profiles]: 'docker-default (enforce)\n',
-    });
-    assert.deepEqual([profile, loaded], ['docker-default', []]);
+  const present = { ...enabled, [profiles]: 'docker-default (enforce)\n' };
+  const engine = (pids: string) => ({ 'proc/7/status': `Name:\tdockerd\nNSpid:\t${pids}\n` });
+  it('a profile of an earlier daemon → replaced, also beside an Engine in a container', async () => {
+    const others = { 'etc/apparmor.d/abi/3.0': '', 'etc/apparmor.d/x': 'peer=docker-default ,' };
+    const { profile, loaded } = await ensure({ ...present, ...others, ...engine('7\t1') });
+    assert.deepEqual([profile, loaded.length], ['docker-default', 1]);
+  });
+  it('the profile of a running Engine, or of the operator → used unchanged', async () => {
+    const own = { 'etc/apparmor.d/docker': '# Ours.\nprofile "docker-default" flags=(x) {\n}\n' };
+    for (const files of [engine('7'), own]) {
+      const { profile, loaded } = await ensure({ ...present, ...files });
+      assert.deepEqual([profile, loaded], ['docker-default', []]);
+    }
+  });
+  it('replacing fails → containers keep the loaded profile, with a warning', async () => {
+    const { profile, warning } = await ensure(present, 'no memory');
+    assert.equal(profile, 'docker-default');
+    assert.match(warning ?? '', /cannot be replaced \(no memory\)/);
+  });
+  it('signals and tracing → allowed for its own label, alone or stacked on "unconfined"', async () => {
+    const [text = ''] = (await ensure(enabled)).loaded;
+    for (const rule of [/signal \(send, receive\) peer=(.*),/g, /ptrace \(.*\) peer=(.*),/g]) {
+      assert.deepEqual(
+        [...text.matchAll(rule)].map(([, peer]) => peer),
+        ['"docker-default"', '"docker-default//&unconfined"'],
+      );
+    }
   });
   it('profile not loaded → rendered for the node’s AppArmor library and loaded', async () => {
     const files = { ...enabled, [profiles]: 'docker-default-x (enforce)\n' };

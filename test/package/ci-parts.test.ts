@@ -13,6 +13,7 @@ interface Step {
 }
 
 interface Job {
+  readonly 'runs-on': string;
   readonly needs?: string;
   readonly if?: string;
   readonly strategy?: {
@@ -103,6 +104,15 @@ test('CI: the nightly jobs together → each command of --full exactly once', as
     nightly.push(...(await commandsOf(args)));
   }
   assert.deepEqual(nightly.sort(), (await commandsOf(['--full'])).sort());
+});
+
+test('CI: the job on Ubuntu 26.04 → runs the tests of AppArmor, which no other run has', async () => {
+  const job = jobOf('nightly', 'apparmor');
+  assert.equal(job['runs-on'], 'ubuntu-26.04');
+  const script = readFileSync(join(root, job.steps.at(-1)?.with?.command ?? ''), 'utf8');
+  const [, flags = ''] = /^npm run --silent e2e -- (.*)/m.exec(script) ?? [];
+  assert.ok((await filesOf(flags.split(' '))).includes('systems/apparmor'));
+  assert.ok(!(await filesOf([])).includes('systems/apparmor'));
 });
 
 test('infra/test.sh: --full → a part for each end-to-end file and each story', async () => {

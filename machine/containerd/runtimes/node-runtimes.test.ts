@@ -22,23 +22,27 @@ async function node(
   t.after(() => rm(folder, { recursive: true }));
   const [clock, conditions] = [new FakeClock(), new NodeConditions({ log: nullLogger })];
   const kernel = { refusal: '', trials: 0, version: '1.21', userns: '' };
+  const appArmor = { denied: new Set<string>(), isReplaceable: false };
   const runtimes = new NodeRuntimes(
     { configured, defaultName },
     {
       ...{ clock, conditions, cgroupVersion, hasAppArmor: true, searchPath: folder },
       binaryOf: async (path, args) => [path, ...args].join(' '),
       probeUserns: async () => kernel.userns,
-      tryRuntime: async () => {
+      reloadProfile: async () => appArmor.isReplaceable && appArmor.denied.clear(),
+      tryRuntime: async (name) => {
         kernel.trials++;
         if (kernel.refusal !== '') throw new Error(kernel.refusal);
-        return { problem: '', runsWasm: false, version: kernel.version, hasFailed: false };
+        const { version } = kernel;
+        const deniesSignals = appArmor.denied.has(name);
+        return { problem: '', runsWasm: false, version, deniesSignals, hasFailed: deniesSignals };
       },
     },
   );
   const install = (name: string) => writeFile(join(folder, name), '', { mode: 0o755 });
   const choose = (changes: Partial<ContainerRequest> = {}) =>
     runtimes.choose(requestOf('c', 'web', [], changes), false);
-  return { folder, clock, conditions, kernel, runtimes, install, choose };
+  return { folder, clock, conditions, kernel, appArmor, runtimes, install, choose };
 }
 
 test('runtimes: crun is installed while the daemon runs → found, and tried once', async (t) => {
@@ -95,6 +99,30 @@ test('runtimes: no default is set, and crun fails its trial → runc until it pa
   await clock.advance(60_000);
   await runtimes.look();
   assert.equal((await choose()).name, 'crun');
+});
+
+test('runtimes: AppArmor denies signals only under crun → runc is the default', async (t) => {
+  const { conditions, appArmor, runtimes, install, choose } = await node(t, '');
+  for (const name of ['crun', 'runc']) await install(name);
+  appArmor.denied.add('crun');
+  assert.equal((await choose()).name, 'runc');
+  assert.match(runtimes.fallbackReason, /AppArmor denies signals/);
+  assert.deepEqual(conditions.all, []);
+});
+
+test('runtimes: AppArmor denies signals under runc → a condition, until the profile can be replaced', async (t) => {
+  const { clock, conditions, appArmor, runtimes, install, choose } = await node(t, '');
+  await install('runc');
+  appArmor.denied.add('runc');
+  assert.equal((await choose()).name, 'runc');
+  await clock.advance(60_000);
+  await runtimes.look();
+  assert.match(conditions.all[0]?.message ?? '', /of runc from signalling .*\/\/&unconfined/);
+  assert.equal(conditions.all[0]?.refusesTasks, false);
+  appArmor.isReplaceable = true;
+  await clock.advance(60_000);
+  await runtimes.look();
+  assert.deepEqual(conditions.all, []);
 });
 
 test('runtimes: no default is set, on cgroup v1 → runc, and crun only on request', async (t) => {

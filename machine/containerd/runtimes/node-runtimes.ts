@@ -1,7 +1,8 @@
 /**
  * The OCI runtimes of this node: runc, an installed crun, and those of its settings. Each but runc
- * is tried when its program appears or changes, and again after a failure. Unless the settings name
- * the default, it is crun while that works, and otherwise runc.
+ * is tried when its program appears or changes, and again after a failure; under AppArmor, runc is
+ * tried for its signals. Unless the settings name the default, it is crun while that works, and
+ * otherwise runc.
  */
 
 import { createReadStream, existsSync, statSync } from 'node:fs';
@@ -21,6 +22,7 @@ import {
   plainRuntime,
 } from '#model/service/runtimes';
 import { hostAdvice } from '#model/userns/obstacles';
+import type { NodeCondition } from '#proto/gen/swarm';
 import type { NodeConditions } from '../../conditions/node-conditions.ts';
 import { isOwnProfile } from '../../oci/seccomp.ts';
 import type {
@@ -30,6 +32,7 @@ import type {
   RuntimeSettings,
 } from '../../runtime/oci-runtimes.ts';
 import type { ContainerRequest } from '../../runtime/types.ts';
+import { appArmorProfileName } from '../apparmor-profile.ts';
 import { failedTrial, type TrialResult } from './trial.ts';
 
 /** A failure may be passing, such as a lack of memory. The pause doubles up to the maximum. */
@@ -52,6 +55,8 @@ export interface NodeRuntimesDeps {
   /** Returns the program that containerd runs, which adds the arguments. */
   binaryOf(path: string, args: readonly string[]): Promise<string>;
   tryRuntime(name: string, binary: string): Promise<TrialResult>;
+  /** Loads Shoal's AppArmor profile again, unless the loaded one belongs to others. */
+  reloadProfile(): Promise<unknown>;
   /** Returns why the node cannot give containers user namespaces, or an empty string. */
   probeUserns(): Promise<string>;
 }
@@ -96,11 +101,37 @@ function isSafeOnlyWithRunc(request: ContainerRequest, hasAppArmor: boolean): bo
   return isOwnProfile(seccompProfile) || extras > 0 || (hasAppArmor && request.noNewPrivileges);
 }
 
+function brokenDefault({ name, problem }: OciRuntime): NodeCondition {
+  return nodeCondition({
+    type: 'runtime',
+    summary: 'default runtime does not work',
+    message:
+      `The default runtime ${name} does not work (${problem}): ` +
+      'repair it, or change "default-runtime" in daemon.json',
+    refusesTasks: true,
+  });
+}
+
+/** Many programs send no signals, so the node still takes tasks. */
+function deniedSignals(name: string): NodeCondition {
+  return nodeCondition({
+    type: 'runtime',
+    summary: 'AppArmor denies signals in containers',
+    message:
+      `AppArmor keeps the processes in a container of ${name} from signalling each other, so ` +
+      `programs such as PostgreSQL hang. The loaded profile ${appArmorProfileName} must allow ` +
+      `signal and ptrace for the peer ${appArmorProfileName}//&unconfined: upgrade a running ` +
+      'Docker Engine to 29.10.1 or newer, or correct your own profile in /etc/apparmor.d',
+  });
+}
+
 export class NodeRuntimes implements OciRuntimes {
   /** The default in the settings; empty if the node chooses. */
   readonly #wantedName: string;
   readonly #deps: NodeRuntimesDeps;
   readonly #candidates: readonly Candidate[];
+  /** runc, if the node has AppArmor. */
+  readonly #plainCandidates: readonly Candidate[];
   readonly #folders: readonly string[];
   /** By what containerd runs. */
   readonly #scriptFinders = new Map<string, ProgramFinder<boolean>>();
@@ -118,11 +149,14 @@ export class NodeRuntimes implements OciRuntimes {
     const folders = deps.searchPath.split(delimiter).filter((folder) => folder.startsWith('/'));
     this.#folders = folders;
     let version = 0;
-    this.#candidates = [...found, ...configured].map((one) => {
+    const candidateOf = (one: ConfiguredRuntime): Candidate => {
       const paths = one.path.includes('/') ? [one.path] : folders.map((at) => join(at, one.path));
       const finder = new ProgramFinder(paths, async (path) => ({ path, version: ++version }));
       return { ...one, finder, isWanted: configured.includes(one) || one.name === defaultName };
-    });
+    };
+    this.#candidates = [...found, ...configured].map(candidateOf);
+    const runc = { name: plainRuntime, path: plainRuntime, args: [] };
+    this.#plainCandidates = deps.hasAppArmor ? [candidateOf(runc)] : [];
     this.#known = this.#described([plain], defaultName || plainRuntime);
     deps.conditions?.expect('runtime', 'runtime');
   }
@@ -211,7 +245,13 @@ export class NodeRuntimes implements OciRuntimes {
     if (this.#deps.cgroupVersion === 1) return 'this node has cgroup v1';
     if (crun === undefined) return 'crun is not installed';
     if (crun.problem !== '') return `crun does not work (${crun.problem})`;
+    if (this.#deniesSignals(fastRuntime)) return "AppArmor denies signals in crun's containers";
     return this.#unlessCrunIs(crunVersionMin);
+  }
+
+  #deniesSignals(name: string): boolean {
+    const candidates = [...this.#candidates, ...this.#plainCandidates];
+    return candidates.some((one) => one.name === name && one.trial?.deniesSignals === true);
   }
 
   #unlessCrunIs(versionMin: string): string {
@@ -242,8 +282,9 @@ export class NodeRuntimes implements OciRuntimes {
 
   async #look(): Promise<void> {
     const probing = this.#probeUserns();
+    const signalling = Promise.all(this.#plainCandidates.map((one) => this.#examine(one)));
     const examined = await Promise.all(this.#candidates.map((one) => this.#examine(one)));
-    await probing;
+    await Promise.all([probing, signalling]);
     const all = [plain, ...examined.filter((one) => one !== undefined)];
     const objection = this.#objectionTo(all.find(({ name }) => name === fastRuntime));
     const known = this.#described(
@@ -253,17 +294,16 @@ export class NodeRuntimes implements OciRuntimes {
     this.#fallbackReason = this.#wantedName === '' ? objection : '';
     this.#hasLooked = true;
     if (!isDeepStrictEqual(known, this.#known)) this.#known = known;
+    this.#deps.conditions?.set('runtime', this.#condition());
+  }
+
+  #condition(): NodeCondition | undefined {
     // No other runtime replaces the default of the settings, because that may be a sandbox.
-    const broken = known.find(({ isDefault, problem }) => isDefault && problem !== '');
-    const condition = nodeCondition({
-      type: 'runtime',
-      summary: 'default runtime does not work',
-      message:
-        `The default runtime ${broken?.name} does not work (${broken?.problem}): ` +
-        'repair it, or change "default-runtime" in daemon.json',
-      refusesTasks: true,
-    });
-    this.#deps.conditions?.set(condition.type, broken && condition);
+    const broken = this.#known.find(({ isDefault, problem }) => isDefault && problem !== '');
+    if (broken !== undefined) return brokenDefault(broken);
+    // Some containers get runc whatever the default is.
+    const denied = [this.defaultName, plainRuntime].find((name) => this.#deniesSignals(name));
+    return denied === undefined ? undefined : deniedSignals(denied);
   }
 
   async #examine(candidate: Candidate): Promise<Examined | undefined> {
@@ -287,6 +327,8 @@ export class NodeRuntimes implements OciRuntimes {
   async #try({ name, args }: Candidate, path: string, stamp: string, last?: Trial): Promise<Trial> {
     const { clock, binaryOf, tryRuntime } = this.#deps;
     const binary = await binaryOf(path, args);
+    // The Docker Engine whose profile was kept may have stopped since.
+    if (last?.deniesSignals === true) await this.#deps.reloadProfile();
     const result = await tryRuntime(name, binary).catch(failedTrial);
     const pauseMs = last === undefined ? retryMsMin : Math.min(2 * last.pauseMs, retryMsMax);
     return { ...result, stamp, binary, pauseMs, retryAtMs: clock.monotonic() + pauseMs };

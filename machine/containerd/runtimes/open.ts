@@ -5,6 +5,7 @@ import { sh } from '#lib/process/script';
 import type { Random } from '#lib/random';
 import { quote } from '#lib/text/shell-quote';
 import type { RuntimeSettings } from '../../runtime/oci-runtimes.ts';
+import { ensureAppArmor, loadWithParser } from '../apparmor.ts';
 import { type CgroupMounts, killCgroup } from '../containers/cgroup.ts';
 import { installScript } from '../scripts.ts';
 import { probeUserNamespaces } from '../userns/probe.ts';
@@ -32,6 +33,7 @@ export function openRuntimes(
     cgroupVersion: deps.cgroups.version,
     hasAppArmor: place.info.appArmorProfile !== undefined,
     binaryOf: async (path, args) => (args.length === 0 ? path : scriptOf(folder, [path, ...args])),
+    reloadProfile: () => ensureAppArmor('/', loadWithParser),
     probeUserns: () => probeUserNamespaces(join(folder, 'trial-userns')),
     tryRuntime: async (name, binary) => {
       const id = `trial-${Buffer.from(deps.random.bytes(8)).toString('hex')}`;
