@@ -11,11 +11,13 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
+import protobuf from 'protobufjs';
 import { nullLogger } from '#lib/log';
 import { signalProcess } from '#lib/process/start';
 import { identify, parentOf } from '#lib/process-identity';
+import { isAtLeast } from '#lib/program-finder';
 import { FakeClock } from '#lib/testing/fake-clock';
 import { shortId } from '#lib/text/human';
 import { NodeConditions } from '#machine/conditions/node-conditions';
@@ -174,22 +176,46 @@ async function withoutContainerd(): Promise<void> {
   }
 }
 
+/** From containerd 2.4 on, a shim needs the message BootstrapParams. Older ones need only flags. */
+function bootstrapInput(id: string, socket: string): Uint8Array {
+  const printed = execFileSync('containerd', ['--version'], { encoding: 'utf8' });
+  if (!isAtLeast(/\d+\.\d+/.exec(printed)?.[0] ?? '0', '2.4')) return new Uint8Array();
+  const writer = protobuf.Writer.create();
+  const fields = { 1: id, 2: 'shoal', 5: `${socket}.ttrpc`, 6: socket };
+  const lengthDelimited = 2;
+  for (const [number, text] of Object.entries(fields)) {
+    writer.uint32((Number(number) << 3) | lengthDelimited).string(text);
+  }
+  return writer.finish();
+}
+
+/** Returns the shim's socket. `socket` is containerd's. */
+async function startShim(bundle: string, socket: string): Promise<string> {
+  const id = basename(bundle);
+  mkdirSync(bundle);
+  for (const name of ['config.json', 'log']) writeFileSync(join(bundle, name), '{}');
+  const args = ['-namespace', 'shoal', '-address', socket, '-id', id, 'start'];
+  const answer = execFileSync('containerd-shim-runc-v2', args, {
+    cwd: bundle,
+    env: { ...process.env, TTRPC_ADDRESS: `${socket}.ttrpc` },
+    input: bootstrapInput(id, socket),
+  });
+  const [, shimSocket = ''] = /unix:\/\/([\w/]+)/.exec(String(answer)) ?? [];
+  // Any answer shows that it has finished its start, for which it needs the bundle.
+  const call = { service: 'none', method: 'None', payload: Buffer.alloc(0) };
+  await assert.rejects(callTtrpc(shimSocket, call, never), /None: code/);
+  return shimSocket;
+}
+
 async function lostShim(): Promise<void> {
   const [first, staying] = [await start('shop.a.1'), await start('shop.b.1')];
   await runtime.containers.remove(first.id);
   const socket = runtime.daemon?.paths.socket ?? '';
   // As containerd starts a shim, and then gives the bundle up.
   const bundle = join((await findShimProcesses(socket))[0]?.bundles ?? '', ownId('lost'));
-  mkdirSync(bundle);
-  for (const name of ['config.json', 'log']) writeFileSync(join(bundle, name), '{}');
-  const args = ['-namespace', 'shoal', '-address', socket, '-id', ownId('lost'), 'start'];
-  const options = { cwd: bundle, env: { ...process.env, TTRPC_ADDRESS: `${socket}.ttrpc` } };
-  const answer = execFileSync('containerd-shim-runc-v2', args, { ...options, input: '' });
-  const [, shimSocket = ''] = /unix:\/\/([\w/]+)/.exec(String(answer)) ?? [];
-  // Any answer shows that it has finished its start, for which it needs the bundle.
-  const call = { service: 'none', method: 'None', payload: Buffer.alloc(0) };
-  await assert.rejects(callTtrpc(shimSocket, call, never), /None: code/);
-  rmSync(bundle, { recursive: true });
+  const shimSocket = await startShim(bundle, socket).finally(() =>
+    rmSync(bundle, { recursive: true }),
+  );
   assert.equal((await findShimProcesses(socket)).length, 2);
   await runtime.close();
   runtime = await fixture.open();
