@@ -54,13 +54,14 @@ services:
       restart_policy: { condition: on-failure, max_attempts: 3 }
 
   db:
-    image: postgres:17
+    image: postgres:19
     environment:
       POSTGRES_USER: album
       POSTGRES_PASSWORD_FILE: /run/secrets/db-password
     secrets: [db-password]
     volumes:
-      - rows:/var/lib/postgresql/data
+      # PostgreSQL 17 and older need /var/lib/postgresql/data.
+      - rows:/var/lib/postgresql
     stop_grace_period: 1m
     healthcheck:
       # Asks over TCP, because the server that sets up a new database has only a unix socket.

@@ -46,13 +46,14 @@ services:
         shoal.drill: "@weekly"
 
   db:
-    image: postgres:17
+    image: postgres:19
     environment:
       POSTGRES_USER: shop
       POSTGRES_PASSWORD_FILE: /run/secrets/db-password
     secrets: [db-password]
     volumes:
-      - db:/var/lib/postgresql/data
+      # PostgreSQL 17 and older need /var/lib/postgresql/data.
+      - db:/var/lib/postgresql
     shm_size: 256m
     # The last checkpoint can take longer than the default of 10 s.
     stop_grace_period: 1m

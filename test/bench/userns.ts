@@ -18,7 +18,7 @@ const cases = [
   {
     id: 'large',
     what: `  PostgreSQL's image, ${volumeFiles} files`,
-    Image: 'postgres:17',
+    Image: 'postgres:19',
     volume: 'full',
     count: 1,
   },

@@ -1,6 +1,6 @@
 /** Users copy the examples, so these must name only images that still get fixes, and use them safely. */
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
@@ -11,7 +11,7 @@ const maintained = [
   'debian:13-slim',
   'mariadb:11.4',
   'node:26-slim',
-  'postgres:17',
+  'postgres:19',
   'prom/node-exporter:v1.12.1',
   'prom/prometheus:v3.13.2',
   'redis:7.2',
@@ -64,4 +64,24 @@ test("examples: MariaDB → root's password is a secret, and root has no login f
 test('examples: syslog-ng → it is the first process, so that it gets the stop signal', () => {
   for (const { entrypoint } of servicesWith('balabit/syslog-ng'))
     assert.equal(entrypoint?.[0], '/usr/sbin/syslog-ng');
+});
+
+/** The texts that users copy from, by path. */
+function copiedTexts(): (readonly [string, string])[] {
+  const root = join(import.meta.dirname, '../..');
+  return globSync(['docs/{guides,reference}/*.md', 'examples/*/compose.yml'], { cwd: root }).map(
+    (path) => [path, readFileSync(join(root, path), 'utf8')],
+  );
+}
+
+test('manual and examples: PostgreSQL → no mount at the path that its image refuses', () => {
+  for (const [path, text] of copiedTexts()) {
+    assert.doesNotMatch(text, /[:=]\/var\/lib\/postgresql\/data\b/, path);
+  }
+});
+
+test("manual: curl → writes no file of the system itself, which AppArmor's profile denies", () => {
+  for (const [path, text] of copiedTexts()) {
+    assert.doesNotMatch(text, /\bcurl [^|\n]*(-o|--output) \/(etc|usr|var)\//, path);
+  }
 });

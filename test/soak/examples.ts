@@ -105,7 +105,7 @@ export class Examples {
     const lab = this.lab;
     const client = (image: string, stack: string): Promise<string[]> =>
       lab.startClient(image, `${stack}_default`, `${stack}-client`);
-    const shop = [...(await client('postgres:17', 'shop')), ...psql('db', 'shop')];
+    const shop = [...(await client('postgres:19', 'shop')), ...psql('db', 'shop')];
     const wordpress = [...(await client('mariadb:11.4', 'blog')), ...mariadb('db', 'wordpress')];
     const galera = [...(await client('mariadb:11.4', 'galera')), ...mariadb('db', 'app')];
     await query(galera, 'create table orders (id serial primary key, item text)');

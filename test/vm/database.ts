@@ -26,9 +26,9 @@ export async function databaseStarts(lab: VmLab): Promise<string[]> {
 export async function createDatabase(lab: VmLab): Promise<void> {
   await lab.loadApp('w1', 'postgres');
   // A slow guest cannot copy the last changes within the 10 s of a freeze.
-  const mount = 'src=db,dst=/var/lib/postgresql/data,volume-label=shoal.backup.quiesce=none';
+  const mount = 'src=db,dst=/var/lib/postgresql,volume-label=shoal.backup.quiesce=none';
   // The log lies in the volume, so it has the starts of all containers.
-  const server = 'postgres:17 postgres -c logging_collector=on -c log_filename=all';
+  const server = 'postgres:19 postgres -c logging_collector=on -c log_filename=all';
   const flags = `--stop-grace-period 60s --env POSTGRES_PASSWORD=unused --mount ${mount}`;
   await lab.createService('db', ...onWorker, ...`${flags} ${server}`.split(' '));
   await eventually('the database answers', () => query(lab, 'select 1'));

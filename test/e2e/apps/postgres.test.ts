@@ -21,10 +21,10 @@ describe('PostgreSQL with one replica', () => {
     await lab.cli('network create --driver overlay back');
     // After SIGTERM, PostgreSQL waits until its clients have left.
     const stop = '--stop-signal SIGTERM --stop-grace-period 2m';
-    const data = `--env POSTGRES_PASSWORD=${password} --mount src=db,dst=/var/lib/postgresql/data`;
+    const data = `--env POSTGRES_PASSWORD=${password} --mount src=db,dst=/var/lib/postgresql`;
     const place = '--network back --constraint node.role==worker';
-    await lab.cli(`service create --detach --name db ${place} ${stop} ${data} postgres:17`);
-    database = [...(await lab.startClient('postgres:17', 'back')), ...psql('db', 'postgres')];
+    await lab.cli(`service create --detach --name db ${place} ${stop} ${data} postgres:19`);
+    database = [...(await lab.startClient('postgres:19', 'back')), ...psql('db', 'postgres')];
     await awaitDatabase();
     await query(database, 'create table orders (item text)');
   });
@@ -37,7 +37,7 @@ describe('PostgreSQL with one replica', () => {
     const script = `
       { ${shoal} service port-forward db 15432:5432 & echo $!; } | {
         read -r pid; read -r listening
-        ${shoal} run --rm --network host -e PGPASSWORD=${password} postgres:17 \\
+        ${shoal} run --rm --network host -e PGPASSWORD=${password} postgres:19 \\
           ${client} -c 'select generate_series(1, 500000)' | wc -l
         kill "$pid"
       }`;

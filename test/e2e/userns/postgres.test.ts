@@ -12,9 +12,9 @@ before(async () => {
   await lab.startWith('postgres');
   await lab.createBackupTarget();
   await lab.cli('network create --driver overlay back');
-  const data = `--env POSTGRES_PASSWORD=${password} --mount src=db,dst=/var/lib/postgresql/data`;
-  await lab.cli(`service create --name db --network back ${data} postgres:17`);
-  database = [...(await lab.startClient('postgres:17', 'back')), ...psql('db', 'postgres')];
+  const data = `--env POSTGRES_PASSWORD=${password} --mount src=db,dst=/var/lib/postgresql`;
+  await lab.cli(`service create --name db --network back ${data} postgres:19`);
+  database = [...(await lab.startClient('postgres:19', 'back')), ...psql('db', 'postgres')];
 });
 after(() => lab.down());
 

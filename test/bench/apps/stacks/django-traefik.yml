@@ -31,7 +31,7 @@ services:
     image: ${POSTGRES}
     environment: { POSTGRES_USER: desk, POSTGRES_PASSWORD: password }
     volumes:
-      - db:/var/lib/postgresql/data
+      - db:/var/lib/postgresql
     deploy:
       endpoint_mode: dnsrr
       placement: { constraints: [node.hostname==w1] }

@@ -7,7 +7,7 @@ services:
     environment:
       POSTGRES_PASSWORD: open-sesame
     volumes:
-      - db:/var/lib/postgresql/data
+      - db:/var/lib/postgresql
     stop_grace_period: 1m
     healthcheck:
       test: [CMD, pg_isready, --host=127.0.0.1, --username=postgres]

@@ -36,7 +36,7 @@ services:
       POSTGRES_PASSWORD_FILE: /run/secrets/password
     secrets: [password]
     volumes:
-      - db:/var/lib/postgresql/data
+      - db:/var/lib/postgresql
     healthcheck:
       test: [CMD, pg_isready, --host=127.0.0.1, --username=shop]
       start_period: 10m

@@ -104,7 +104,7 @@ describe('an application with uploads', () => {
     await lab.createBackupTarget();
     assert.match(await deploy('--strict --build'), /Deployment 1 \([\da-f]{7}\) of stack prod/);
     await lab.trustRoutes();
-    client = await lab.startClient('postgres:17', 'prod_default');
+    client = await lab.startClient('postgres:19', 'prod_default');
     const form = { path: '/uploads', fields: '', status: 201 };
     await uploads.start(...protocols.map((protocol) => postingWriter(lab, protocol, form, 4)));
   });

@@ -178,9 +178,9 @@ async function deploy(): Promise<void> {
   await sh('m3', 'mkdir /run/files /run/uploads');
   await sh('m1', 'for node in m1 m2; do shoal node update --availability pause $node; done');
   const create = 'service create --detach --no-resolve-image --restart-delay 0s --name';
-  const data = `--mount src=db,dst=/var/lib/postgresql/data,${backedUp}`;
+  const data = `--mount src=db,dst=/var/lib/postgresql,${backedUp}`;
   const flags = `--env POSTGRES_PASSWORD=${password} --constraint node.hostname==m3`;
-  await lab.mustShoal('m1', `${create} db ${flags} ${data} postgres:17`);
+  await lab.mustShoal('m1', `${create} db ${flags} ${data} postgres:19`);
   for (const [service, { flags = '', volumes }] of Object.entries(neighbours)) {
     const mounts = Object.entries(volumes).map(
       ([name, options]) => `--mount ${[`src=${name},dst=/${name}`, ...options].join()}`,

@@ -35,7 +35,7 @@ function story(network: string, publicTraffic?: 'clear'): void {
   test('a deployment → the route takes orders', async () => {
     await lab.deploy('shop', 'shop');
     await lab.trustRoutes();
-    database = [...(await lab.startClient('postgres:17', 'shop_default')), ...psql('db', 'shop')];
+    database = [...(await lab.startClient('postgres:19', 'shop_default')), ...psql('db', 'shop')];
     const form = { path: '/orders', fields: '', status: 201 };
     await posts.start(...protocols.map((protocol) => postingWriter(lab, protocol, form, 5)));
   });

@@ -79,9 +79,9 @@ describe('the node of a database joins again', () => {
     await lab.up('--managers', '3', '--workers', '0');
     await lab.mustDocker('m3', 'load', '--input', archive.trim());
     await lab.mustShoal('m1', 'node update --label-add tier=db m3');
-    const data = `--env POSTGRES_PASSWORD=${password} --mount src=db,dst=/var/lib/postgresql/data`;
+    const data = `--env POSTGRES_PASSWORD=${password} --mount src=db,dst=/var/lib/postgresql`;
     const place = '--constraint node.labels.tier==db --no-resolve-image';
-    await lab.mustShoal('m1', `service create --detach --name db ${place} ${data} postgres:17`);
+    await lab.mustShoal('m1', `service create --detach --name db ${place} ${data} postgres:19`);
     await sql(`create table if not exists orders as select 'first' as item`);
     await lab.mustShoal('m1', 'node update --label-add tier=db m2');
   });

@@ -80,7 +80,7 @@ describe('a web application with PostgreSQL', () => {
     await lab.createBackupTarget();
     await lab.deploy('shop', 'shop');
     await lab.trustRoutes();
-    client = await lab.startClient('postgres:17', 'shop_default');
+    client = await lab.startClient('postgres:19', 'shop_default');
     database = [...client, ...psql('db', 'shop')];
     await startReplica();
     const form = { path: '/orders', fields: '', status: 201 };
@@ -104,7 +104,7 @@ describe('a web application with PostgreSQL', () => {
 
   test('a new image of the database → it stops cleanly, and streams go on', async () => {
     const listeners = await listenTo(lab, (await distantWeb()).container);
-    await lab.changeImage('postgres:17');
+    await lab.changeImage('postgres:19');
     await assertDatabaseStopsCleanly(() => lab.deploy('shop', 'shop'));
     for (const listener of listeners) await listener.sender();
   });

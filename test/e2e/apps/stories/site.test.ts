@@ -15,11 +15,11 @@ const composeFile = `services:
       - ./nginx.conf:/etc/nginx/nginx.conf
       - ./html:/usr/share/nginx/html
   db:
-    image: postgres:17
+    image: postgres:19
     environment: {POSTGRES_PASSWORD: open-sesame}
     healthcheck: {test: pg_isready -h localhost, interval: 1s, start_period: 2m}
     volumes:
-      - ./data:/var/lib/postgresql/data
+      - ./data:/var/lib/postgresql
 `;
 
 function filesOf(version: number): Record<string, string> {

@@ -61,14 +61,14 @@ async function startReleasedSwarm(): Promise<void> {
 }
 
 async function startApplications(): Promise<void> {
-  const data = `--env POSTGRES_PASSWORD=${password} --mount src=db,dst=/var/lib/postgresql/data`;
+  const data = `--env POSTGRES_PASSWORD=${password} --mount src=db,dst=/var/lib/postgresql`;
   const place = '--publish 5432:5432 --constraint node.hostname==m3';
   // The log lies in the volume, so it has the starts of all containers.
   const command = 'postgres -c logging_collector=on -c log_filename=all';
-  await lab.cli(`service create --detach --name db ${place} ${data} postgres:17 ${command}`);
+  await lab.cli(`service create --detach --name db ${place} ${data} postgres:19 ${command}`);
   await lab.createApp('web', `--route ${domain}:8080 -e LISTEN_AFTER_MS=2000`);
   await lab.trustRoutes();
-  const container = (await lab.mustDocker('m1', 'create', 'postgres:17')).trim();
+  const container = (await lab.mustDocker('m1', 'create', 'postgres:19')).trim();
   mkdirSync(clientRoot);
   const extract = 'docker -H "$0" export "$1" | tar --extract --directory "$2"';
   await mustRun('sh', ['-c', extract, `unix://${lab.socket('m1')}`, container, clientRoot]);

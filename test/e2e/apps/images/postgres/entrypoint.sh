@@ -3,8 +3,13 @@
 # becomes the server.
 set -euo pipefail
 [[ $1 == postgres ]] || exec "$@"
+if [[ ! -s $PGDATA/PG_VERSION ]] && grep -q ' /var/lib/postgresql/data ' /proc/self/mountinfo; then
+  echo 'Error: from version 18 on, the volume belongs at /var/lib/postgresql' >&2
+  exit 1
+fi
 if ((EUID == 0)); then
   export POSTGRES_PASSWORD=${POSTGRES_PASSWORD:-$(<"$POSTGRES_PASSWORD_FILE")}
+  mkdir -p "$PGDATA"
   chown -R postgres "$PGDATA"
   chmod 700 "$PGDATA"
   exec gosu postgres "$0" "$@"
