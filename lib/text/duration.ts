@@ -13,6 +13,11 @@ const unitNs: Readonly<Record<string, number>> = {
   h: 3600e9,
 };
 
+/**
+ * 100 years. Up to here, a number holds the nanoseconds of all whole seconds exactly. Beyond 104 days,
+ * it may round a fraction, by less than a microsecond.
+ */
+export const durationNsMax = 100 * 365 * 24 * 3600e9;
 /** Longer than any useful duration, so that errors can quote the text. */
 const lengthMax = 64;
 
@@ -27,12 +32,11 @@ export function parseDurationWith(
   moreUnits: Readonly<Record<string, number>>,
 ): number {
   const ns = nanosecondsOf(text, moreUnits);
-  // Larger JSON numbers are not exact, and the limit is 104 days.
-  if (ns > Number.MAX_SAFE_INTEGER) throw new Error(`duration "${text}" is too long`);
+  if (ns > durationNsMax) throw new Error(`duration "${text}" is longer than 100 years`);
   return Math.round(ns);
 }
 
-/** Parses a Go duration into milliseconds. Unlike `parseDurationWith`, it accepts years. */
+/** Parses a Go duration into milliseconds. Unlike `parseDurationWith`, it has no limit. */
 export function parseDurationMs(
   text: string,
   moreUnits: Readonly<Record<string, number>> = {},

@@ -20,12 +20,14 @@ describe('units', () => {
     ['1.5s', 1.5e9],
     ['500ms', 500e6],
     ['2160h', 7776e12],
+    ['8760h', 31_536e12],
+    ['876000h', 31_536e14],
     ['1h2m3s4ms', 3_723_004e6],
   ];
   for (const [text, ns] of durations) {
     test(`parseDuration: ${text} → ${ns}`, () => assert.equal(parseDuration(text), ns));
   }
-  for (const text of ['', '5', 's', '5x', '-1s', '1s 2s', '1s2', '99999999999h']) {
+  for (const text of ['', '5', 's', '5x', '-1s', '1s 2s', '1s2', '876001h']) {
     test(`parseDuration: "${text}" → refused`, () => assert.throws(() => parseDuration(text)));
   }
   test('parseDuration: any text of durationText → the same number', async () => {

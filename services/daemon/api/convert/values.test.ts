@@ -21,6 +21,18 @@ describe('values', () => {
     );
   });
 
+  test('duration: whole seconds up to 100 years → stored exactly; more → refused', async () => {
+    const secondsMax = 100 * 365 * 86_400;
+    await fc.assert(
+      fc.property(fc.integer({ min: 0, max: secondsMax }), (seconds) => {
+        const stored = duration.decode(JSON.parse(`${BigInt(seconds) * 10n ** 9n}`), '');
+        assert.deepEqual({ ...stored }, { seconds, nanos: 0 });
+        assert.equal(BigInt(JSON.stringify(duration.encode(stored))), BigInt(seconds) * 10n ** 9n);
+      }),
+    );
+    assert.throws(() => duration.decode((secondsMax + 1) * 1e9, ''), /between/);
+  });
+
   test('bytes: any bytes → base64 and back', async () => {
     await fc.assert(
       fc.property(fc.uint8Array(), (data) => {

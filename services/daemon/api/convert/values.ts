@@ -3,6 +3,7 @@
  * for combinations of them (lists, maps, optional values).
  */
 import { isObject } from '#lib/objects';
+import { durationNsMax } from '#lib/text/duration';
 import { exactInteger } from '#lib/text/exact-json';
 import { durationOfNs, nsOfDuration } from '#model/base/time';
 import { forceCountMax, storedForceCount } from '#model/service/force-count';
@@ -90,11 +91,13 @@ export const float32: Codec<number, number> = {
   isEmpty: (value) => value === 0,
 };
 
+const nanoseconds = integer('a whole number', -durationNsMax, durationNsMax);
+
 /** A duration for which zero and absent mean the same. */
 export const plainDuration: Codec<Duration | undefined, number> = {
   wants: 'a duration in nanoseconds',
   wantsMany: 'durations',
-  decode: (value, path) => durationOfNs(int64.decode(value, path)),
+  decode: (value, path) => durationOfNs(nanoseconds.decode(value, path)),
   encode: (value) => (value === undefined ? 0 : nsOfDuration(value)),
   isEmpty: (value) => value === undefined || nsOfDuration(value) === 0,
 };
