@@ -43,6 +43,13 @@ describe('time', () => {
     assert.equal(rfc3339({ seconds: Number.MIN_SAFE_INTEGER, nanos: 0 }), zeroTimeText);
   });
 
+  it('a day that the month lacks → undefined', () => {
+    for (const day of ['2026-02-30', '2026-02-29', '2026-04-31']) {
+      assert.equal(parseRfc3339(`${day}T00:00:00Z`), undefined, day);
+    }
+    assert.equal(rfc3339(parseRfc3339('2028-02-29T23:00:00-02:00')), '2028-03-01T01:00:00Z');
+  });
+
   it('offsets and long fractions → accepted, anything else → undefined', () => {
     const expected = { seconds: 1_767_225_600, nanos: 500_000_000 };
     assert.deepEqual(parseRfc3339('2026-01-01T02:00:00.5+02:00'), expected);

@@ -62,6 +62,11 @@ export function rfc3339(time: Timestamp | undefined): string {
   return fraction === '' ? `${whole}Z` : `${whole}.${fraction}Z`;
 }
 
+/** Whether the calendar has the day `YYYY-MM-DD`. `Date` takes February 30 for a day in March. */
+export function isCalendarDay(day: string): boolean {
+  return new Date(day).toJSON()?.startsWith(day) === true;
+}
+
 const rfc3339Pattern =
   /^(\d{4}-\d{2}-\d{2})[Tt ](\d{2}:\d{2}:\d{2})(?:\.(\d{1,9})\d*)?([Zz]|[+-]\d{2}:\d{2})$/;
 
@@ -69,8 +74,8 @@ const rfc3339Pattern =
 export function parseRfc3339(text: string): Timestamp | undefined {
   const match = rfc3339Pattern.exec(text);
   if (match === null) return undefined;
-  const [, date, clock, fraction = '', zone = 'Z'] = match;
+  const [, date = '', clock, fraction = '', zone = 'Z'] = match;
   const ms = Date.parse(`${date}T${clock}${zone.toUpperCase()}`);
-  if (Number.isNaN(ms)) return undefined;
+  if (Number.isNaN(ms) || !isCalendarDay(date)) return undefined;
   return Timestamp.create({ seconds: ms / msPerSecond, nanos: Number(fraction.padEnd(9, '0')) });
 }

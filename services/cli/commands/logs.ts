@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { type CallOptions, chunksOf } from '#services/shared/client/api';
 import { readFrames } from '#services/shared/client/frames';
-import { parseTimestamp } from '#services/shared/parse/timestamp';
+import { parseTimeFlag } from '#services/shared/parse/timestamp';
 import type { Context } from '../context.ts';
 
 export interface LogFlags {
@@ -32,7 +32,7 @@ export function addLogFlags(command: Command): void {
 
 export function rangeQuery(flags: LogFlags, nowMs: number): NonNullable<CallOptions['query']> {
   const timeOf = (text: string | undefined): string | undefined =>
-    text === undefined ? undefined : parseTimestamp(text, nowMs);
+    text === undefined ? undefined : parseTimeFlag(text, nowMs);
   const { follow, tail } = flags;
   const [since, until] = [timeOf(flags.since), timeOf(flags.until)];
   if (Number(since) > Number(until) && Number(until) > 0)

@@ -15,8 +15,6 @@ function durationMs(text: string): number {
 /** A date, hour, minute or second includes all of itself: `03:00` finds the backup of 03:00:02. */
 function endOfDateMs(parts: RegExpExecArray): number {
   const [, date, hour = '23', minute = '59', second = '59', fraction = '.999', zone = ''] = parts;
-  // JavaScript takes February 30 for a day in March.
-  if (!new Date(`${date}T00:00Z`).toISOString().startsWith(`${date}`)) throw new Error('no date');
   return Number(parseTimestamp(`${date}T${hour}:${minute}:${second}${fraction}${zone}`, 0)) * 1000;
 }
 

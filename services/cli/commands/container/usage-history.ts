@@ -1,7 +1,7 @@
 /** `shoal service stats --since`: past samples of tasks, from the archive in NATS. */
 import type { SampleJson } from '#services/shared/api-types/node';
 import { linesOf, path } from '#services/shared/client/api';
-import { parseTimestamp } from '#services/shared/parse/timestamp';
+import { parseTimeFlag } from '#services/shared/parse/timestamp';
 import type { Context } from '../../context.ts';
 import type { FormatFlags } from '../../output/format-option.ts';
 import { printTable } from '../../terminal/table.ts';
@@ -23,8 +23,8 @@ export async function printUsageHistory(
 ): Promise<void> {
   const nowMs = context.nowMs();
   const query = {
-    since: since && parseTimestamp(since, nowMs),
-    until: until && parseTimestamp(until, nowMs),
+    since: since && parseTimeFlag(since, nowMs),
+    until: until && parseTimeFlag(until, nowMs),
   };
   const url = path`/shoal/v1/services/${service}/stats/history`;
   const lines = linesOf(await context.client().open('GET', url, { query }));

@@ -8,7 +8,7 @@ import { visible } from '#lib/text/visible';
 import { nsPerMs, nsPerSecond } from '#lib/time-units';
 import type { EventJson } from '#services/shared/api-types/cluster';
 import { filtersParameter } from '#services/shared/client/api';
-import { parseTimestamp } from '#services/shared/parse/timestamp';
+import { parseTimeFlag } from '#services/shared/parse/timestamp';
 import { ShoalCommand } from '../../command.ts';
 import type { Context } from '../../context.ts';
 import { archivedEvents } from './archived.ts';
@@ -91,7 +91,7 @@ async function events(context: Context, flags: EventFlags): Promise<void> {
   }
   const now = context.nowMs();
   const timeOf = (text: string | undefined): string | undefined =>
-    text === undefined ? undefined : parseTimestamp(text, now);
+    text === undefined ? undefined : parseTimeFlag(text, now);
   const render = rendererOf(flags, -new Date(now).getTimezoneOffset());
   const query = {
     filters: filtersParameter(flags.filter),

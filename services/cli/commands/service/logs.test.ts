@@ -140,6 +140,10 @@ test('service logs: a task as its lines name it → asked for by its id; bad tim
   assert.match(seen.at(-1)?.request ?? '', /^GET \/services\/qmm1hy3z8sgf\/logs/);
   assert.match((await run(['--grep', 'a', '--grep', 'b'], lines)).err, /give --grep once/);
   assert.match((await run(['--since', '1m', '--until', '1h'], lines)).err, /later than --until/);
+  for (const flag of ['--since=30', '--until=20270111']) {
+    assert.match((await run([flag], lines)).err, /counts the seconds since 1970; add a unit/);
+  }
+  assert.doesNotMatch((await run(['--since=0', '--until=1767225600'], lines)).err, /invalid/);
   assert.match((await run(['--since', '2027-02-30'], lines)).err, /invalid time/);
 });
 

@@ -421,6 +421,7 @@ describe('network routes', () => {
     assert.equal(parseUntil('8760h', nowMs), Date.UTC(2025, 0, 2));
     assert.equal(parseUntil('2026-01-01T00:00:00Z', nowMs), Date.UTC(2026, 0, 1));
     assert.equal(parseUntil('1700000000', nowMs), 1_700_000_000_000);
+    assert.equal(parseUntil('30', nowMs), 30_000);
     assert.throws(() => parseUntil('yesterday', nowMs), /invalid filter 'until=yesterday'/);
   });
 });
