@@ -86,6 +86,11 @@ test('an unverified address, wherever it is → excludes, and never admits', () 
   }
 });
 
+test('a rule wants a claim with the name of an inherited property → the account has none', () => {
+  const account = accountOf({ sub: '7' });
+  assert.throws(() => chooseRule([ruleWith(['constructor=x'])], account, ''), /no constructor/);
+});
+
 test('the name of a person → readable, with the subject unless verified, and it excludes', () => {
   for (const [claims, name] of [
     [{ email: 'ana@id.test', email_verified: true }, 'ana@id.test'],

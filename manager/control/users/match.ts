@@ -49,7 +49,7 @@ function strongestFirst({ spec: a }: Rule, { spec: b }: Rule): number {
 function claimText({ claims, person }: Account, name: string): string {
   const values = printable(valuesOf(claims, name).join(), 200);
   if (values !== '') return `${name}=${values}`;
-  if (name !== 'email') return name in claims ? `nothing in ${name}` : `no ${name}`;
+  if (name !== 'email') return Object.hasOwn(claims, name) ? `nothing in ${name}` : `no ${name}`;
   return hasEmail(person) ? 'an email that the issuer has not verified' : 'no email';
 }
 

@@ -29,7 +29,9 @@ async function update(context: Context, name: string, flags: UpdateFlags): Promi
   const node = await findNode(context, name);
   const labels = { ...node.Spec.Labels, ...parsePairs(flags.labelAdd) };
   for (const label of flags.labelRm) {
-    if (!(label in labels)) throw new Error(`key ${label} doesn't exist in node's labels`);
+    if (!Object.hasOwn(labels, label)) {
+      throw new Error(`key ${label} doesn't exist in node's labels`);
+    }
     delete labels[label];
   }
   const spec = {

@@ -47,6 +47,15 @@ test('node promote: tasks need a worker → names them; one that would wait need
   }
 });
 
+test('node update --label-rm: a name that every object inherits → no such label', async () => {
+  const answers = { 'GET /nodes/w1': { body: { ID: 'n', Version: { Index: 1 }, Spec: {} } } };
+  const { code, err } = await shoal(['node', 'update', '--label-rm', 'constructor', 'w1'], {
+    answers,
+  });
+  assert.equal(code, 1);
+  assert.match(err, /key constructor doesn't exist/);
+});
+
 test('node update --availability drain: replicas wait for volumes → names them', async () => {
   const node = (Labels = {}): object => ({
     ...{ ID: 'n', Version: { Index: 1 }, Description: { Hostname: 'm3' } },

@@ -301,6 +301,7 @@ describe('container create', () => {
       [{}, { LogConfig: { Type: '', Config: { a: 'b' } } }, /unknown log opt 'a' for json-file/],
       [{}, { SecurityOpt: ['armor=x'] }, /SecurityOpt.*armor=x/],
       [{}, { Binds: ['/a:/b:x'] }, /option "x"/],
+      [{}, { Binds: ['/a:/b:constructor'] }, /option "constructor"/],
       [{}, { CpusetCpus: '1-' }, /HostConfig\.CpusetCpus: "1-": want processors/],
       [{}, { NanoCpus: 1e9, CpuQuota: 1 }, /give --cpus, or --cpu-quota/],
       [{}, { Binds: ['/a'] }, /want SOURCE:TARGET/],

@@ -37,7 +37,7 @@ export function parseBind(bind: string, path: string): Mount {
   for (const word of words) {
     if (word === 'ro') readonly = true;
     else if (word === 'nocopy') nocopy = true;
-    else if (word in propagations) propagation = propagations[word] ?? propagation;
+    else if (Object.hasOwn(propagations, word)) propagation = propagations[word] ?? propagation;
     else if (!ignoredOptions.has(word))
       throw unsupportedError(path, `option "${word}" of "${bind}" is not supported`);
   }
