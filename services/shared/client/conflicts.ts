@@ -1,7 +1,8 @@
 /** Repeats a change that has lost the race with another change of the same object. */
 import { isRefusedAs } from '#model/reasons/refusals';
 
-const attemptsMax = 5;
+/** Each conflict means that another change has won, so this many at once all succeed. */
+const attemptsMax = 20;
 
 /** One of the two functions must read the object again. */
 export async function retryingConflicts<T>(

@@ -15,6 +15,7 @@ import type { DataJson, ServiceJson } from '#services/shared/api-types/cluster';
 import type { StatusJson } from '#services/shared/api-types/status';
 import { hasStatus, path, unlessDenied } from '#services/shared/client/api';
 import type { Client } from '#services/shared/client/client';
+import { retryingConflicts } from '#services/shared/client/conflicts';
 import type { ReferenceKind } from '#services/shared/parse/reference';
 import { editedLabel, stackLabel } from '#services/shared/service-spec/stack-labels';
 import { awaitProtections, requireEnforced } from '#services/workflows/deploy/routes/protections';
@@ -185,15 +186,17 @@ async function updateServices(
   const waiting = services.map(({ Spec }) => Spec.Name);
   try {
     for (const { ID, Spec } of services) {
-      // Its version may have changed while the services before it were updated.
-      const service = await client.get<ServiceJson>(path`/services/${ID}`);
-      const query = { registryAuthFrom: 'spec' };
-      const body = withDataIds(service.Spec, (one) => (follows(one) ? newId : one.id));
-      await sendService(context, service, body, query);
+      const target = await retryingConflicts(async () => {
+        // Its version may have changed while the services before it were updated.
+        const service = await client.get<ServiceJson>(path`/services/${ID}`);
+        const body = withDataIds(service.Spec, (one) => (follows(one) ? newId : one.id));
+        await sendService(context, service, body, { registryAuthFrom: 'spec' });
+        return targetOf(service, body);
+      });
       waiting.shift();
       context.print(`${Spec.Name}\n`);
       warnOfStable(context, await client.get<ServiceJson>(path`/services/${ID}`), follows);
-      await waitFor(context, [targetOf(service, body)], flags);
+      await waitFor(context, [target], flags);
     }
   } catch (error) {
     const changed = services

@@ -9,6 +9,7 @@ import type { ServiceJson, TaskJson } from '#services/shared/api-types/cluster';
 import type { ServiceSpecJson } from '#services/shared/api-types/specs';
 import { path } from '#services/shared/client/api';
 import type { Client } from '#services/shared/client/client';
+import { retryingConflicts } from '#services/shared/client/conflicts';
 import { registryHeaders } from '#services/shared/client/registry-auth';
 import { isSameService } from '#services/shared/service-spec/compare';
 import { routesText } from '#services/shared/service-spec/route-text';
@@ -117,10 +118,15 @@ export async function rollback(
   await confirmReturn(context, service, PreviousSpec, flags);
 }
 
-async function update(context: Context, name: string, flags: ServiceFlags): Promise<void> {
+/** Applies the flags to the service as it is now. `complete` are the `resolved` flags. */
+async function sendUpdate(
+  context: Context,
+  name: string,
+  flags: ServiceFlags,
+  complete: ServiceFlags,
+): Promise<{ readonly service: ServiceJson; readonly body: ServiceSpecJson }> {
   const client = context.client();
   const service = await client.get<ServiceJson>(path`/services/${name}`);
-  const complete = await resolved(context, flags);
   for (const removal of missingRemovals(service.Spec, complete, flags)) {
     context.note(`${removal}: the service has no such entry, nothing was removed\n`);
   }
@@ -135,6 +141,14 @@ async function update(context: Context, name: string, flags: ServiceFlags): Prom
   const query = { registryAuthFrom: 'spec' };
   await sendService(context, service, body, query, headers);
   await remember();
+  return { service, body };
+}
+
+async function update(context: Context, name: string, flags: ServiceFlags): Promise<void> {
+  const complete = await resolved(context, flags);
+  const { service, body } = await retryingConflicts(() =>
+    sendUpdate(context, name, flags, complete),
+  );
   context.print(`${name}\n`);
   await waitFor(context, [{ ...targetOf(service, body), startsRun: flags.force === true }], flags);
   const routes =
@@ -211,23 +225,26 @@ export function parseScale(text: string): { readonly name: string; readonly repl
   return { name: text.slice(0, at), replicas };
 }
 
+async function sendScale(context: Context, name: string, replicas: number): Promise<Target> {
+  const service = await context.client().get<ServiceJson>(path`/services/${name}`);
+  const { Mode } = service.Spec;
+  if (Mode?.Replicated === undefined && Mode?.ReplicatedJob === undefined) {
+    throw new Error(`${name}: scale can only be used with replicated or replicated-job mode`);
+  }
+  const body = { ...service.Spec, Mode: withReplicas(Mode, replicas) };
+  // The same spec again would resume a paused update.
+  const isPaused = rolloutOf(service).kind === 'failed';
+  if (!isPaused || !isSameService(service.Spec, body)) await sendService(context, service, body);
+  return targetOf(service, body);
+}
+
 async function scale(context: Context, texts: readonly string[], flags: WaitFlags) {
-  const client = context.client();
   const targets: Target[] = [];
   const wanted = new Map(texts.map(parseScale).map(({ name, replicas }) => [name, replicas]));
   const scaling = forEachName([...wanted.keys()], async (name) => {
-    const service = await client.get<ServiceJson>(path`/services/${name}`);
     const replicas = wanted.get(name) ?? 0;
-    const { Mode } = service.Spec;
-    if (Mode?.Replicated === undefined && Mode?.ReplicatedJob === undefined) {
-      throw new Error(`${name}: scale can only be used with replicated or replicated-job mode`);
-    }
-    const body = { ...service.Spec, Mode: withReplicas(Mode, replicas) };
-    // The same spec again would resume a paused update.
-    const isPaused = rolloutOf(service).kind === 'failed';
-    if (!isPaused || !isSameService(service.Spec, body)) await sendService(context, service, body);
+    targets.push(await retryingConflicts(() => sendScale(context, name, replicas)));
     context.print(`${name} scaled to ${replicas}\n`);
-    targets.push(targetOf(service, body));
   });
   const [scaled] = await Promise.allSettled([scaling]);
   const failures: unknown[] = scaled.status === 'rejected' ? scaled.reason.errors : [];
