@@ -69,6 +69,24 @@ for (const line of [
   });
 }
 
+test('protections: slow nodes confirm one after the other → the wait lasts, and succeeds', async () => {
+  // Each step takes about 40 s.
+  const steps = [3, 2, 1].flatMap((length) => {
+    const LaggingNodes = Array.from({ length }, (_, at) => ({ Hostname: `w${at}` }));
+    return Array<Answer>(40).fill({ body: { Routes: [{ ...route, LaggingNodes }] } });
+  });
+  const { code, err } = await run('secret update staff -', [...steps, confirmed]);
+  assert.equal(code, 0, err);
+  assert.equal((await run('secret update --wait-timeout 5s staff -', steps)).code, 1);
+});
+
+test('protections: the advice to start a shoald → only if its node is down', async () => {
+  for (const isDown of [false, true]) {
+    const { err } = await run('secret update staff -', [lagging(isDown)]);
+    assert.equal(err.includes('start or reconnect'), isDown, err);
+  }
+});
+
 test('protections: a node that is down, Ctrl-C, --detach, a failing list → no wait', async () => {
   const line = 'secret update staff -';
   for (const { looks, err } of [

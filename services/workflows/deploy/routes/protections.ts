@@ -16,8 +16,11 @@ import type { DeployContext } from '../context.ts';
 import { isConnectionLoss } from '../wait/lost-daemon.ts';
 import type { WaitFlags } from '../wait/wait.ts';
 
-/** Enough for the reload of a proxy, or the restart of a daemon. */
-const waitMsMax = 10_000;
+/**
+ * How long nodes that are up may confirm nothing. A node confirms all its routes at once, after its
+ * proxy has checked each password of each route, which takes long on a busy machine.
+ */
+const stallMsMax = 60_000;
 /** Most nodes confirm at once, and a long list of routes is costly. */
 const pace = (waitedMs: number): number => Math.min(paces.urgent + waitedMs, paces.slow);
 
@@ -40,24 +43,32 @@ export function protectionsDiffer(
     .some((name) => before.Labels?.[name] !== after.Labels?.[name]);
 }
 
+/** A node is listed once for each route. */
+function laggingNodesOf(routes: readonly RouteJson[]): NonNullable<RouteJson['LaggingNodes']> {
+  return routes.flatMap(({ LaggingNodes = [] }) => LaggingNodes);
+}
+
 /**
  * Returns the routes of the services, given by id or name, once the nodes have confirmed their
- * protections or the time is over. It does not wait for nodes that are down.
+ * protections or have stopped making progress. It does not wait for nodes that are down.
  */
 export async function confirmedRoutes(
   context: DeployContext,
   services: readonly string[],
-  { detach, waitTimeout = waitMsMax }: WaitFlags,
+  { detach, waitTimeout = Infinity }: WaitFlags,
 ): Promise<RouteJson[]> {
   const filters = filtersParameter(services.length === 1 ? [`service=${services[0]}`] : []);
   const wanted = new Set(services);
-  const limitMs = detach === true ? 0 : Math.min(waitTimeout, waitMsMax);
+  const limitMs = detach === true ? 0 : waitTimeout;
   let routes: RouteJson[] = [];
+  let best = { pending: Infinity, atMs: 0 };
   const look = async (): Promise<string | undefined> => {
     const { Routes } = await context.client().get<RoutesJson>('/shoal/v1/routes', { filters });
     routes = Routes.filter((it) => wanted.has(it.ServiceID) || wanted.has(it.ServiceName));
-    const isPending = routes.some(({ LaggingNodes }) => LaggingNodes?.some(({ Down }) => !Down));
-    return isPending ? 'a node has not confirmed them' : undefined;
+    const pending = laggingNodesOf(routes).filter(({ Down }) => !Down).length;
+    if (pending < best.pending) best = { pending, atMs: context.nowMs() };
+    const isOver = pending === 0 || context.nowMs() - best.atMs >= stallMsMax;
+    return isOver ? undefined : 'a node has not confirmed them';
   };
   const wait = { limitMs, pace, atLimit: () => {}, atInterrupt: () => {} };
   await withInterrupt(context, (interrupted) =>
@@ -69,8 +80,7 @@ export async function confirmedRoutes(
 function lagWarning(routes: readonly RouteJson[]): string | undefined {
   const [first, ...others] = routes.filter(({ LaggingNodes }) => LaggingNodes !== undefined);
   if (first === undefined) return undefined;
-  const nodes = routes.flatMap(({ LaggingNodes = [] }) => LaggingNodes);
-  const names = [...new Set(nodes.map(({ Hostname }) => Hostname))];
+  const names = [...new Set(laggingNodesOf(routes).map(({ Hostname }) => Hostname))];
   const more = others.length > 0 ? ` and ${others.length} more` : '';
   return `${routeName(first)}${more}: ${lagText(names.join(', '))}`;
 }
@@ -120,9 +130,13 @@ export function requireEnforced(routes: Confirmation): void {
       'the change is stored, but the nodes may not enforce it: "shoal route ls" shows if one lags',
     );
   }
-  if (routes.every(({ LaggingNodes }) => LaggingNodes === undefined)) return;
+  const nodes = laggingNodesOf(routes);
+  if (nodes.length === 0) return;
+  const remedy = nodes.some(({ Down }) => Down)
+    ? 'start or reconnect their shoald'
+    : 'they are up and may still catch up. Wait for that';
   throw new Error(
-    'the change is stored, but not all nodes enforce it: start or reconnect their shoald, or keep ' +
+    `the change is stored, but not all nodes enforce it: ${remedy}, or keep ` +
       'clients away from them. "shoal route ls" shows which nodes lag',
   );
 }
