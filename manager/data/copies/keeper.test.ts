@@ -11,6 +11,7 @@ import { serviceVolumes } from '#manager/state/places/inventory';
 import { allRecords } from '#manager/state/places/records';
 import { decide } from '#manager/tasks/cron/decide';
 import { stackLabel } from '#model/access/roles';
+import { volumeOperations } from '#model/volumes/operations';
 import { putTracked, trackedVolumes } from '#model/volumes/tracked';
 import {
   CreateOneOffTaskRequest,
@@ -86,6 +87,19 @@ for (const [ending, end] of Object.entries(endings)) {
       assert.deepEqual([shop.copies, shop.names, restores], [[], before, []]);
     }));
 }
+
+test('copy: it ends amid its restore → the restore names the true cause', async () => {
+  for (const [ending, cause] of [
+    ['it expires', 'the copy pr-1 has expired'],
+    ['a user removes it amid its restore', 'the copy pr-1 is being removed'],
+  ] as const) {
+    await Shop.with(async (shop, site) => {
+      const [id = ''] = (await shop.begin('pr-1', { lifetimeMs: minuteMs })).operationIds;
+      await (ending === 'it expires' ? site.pass(minuteMs) : shop.step('REMOVE'));
+      assert.equal(volumeOperations.get(site.store.view, id)?.error, cause);
+    });
+  }
+});
 
 test('copy: the clock is set → it lasts by the wall clock, and no other stack ends', () =>
   Shop.with(async (shop, site) => {

@@ -7,6 +7,7 @@ import { allDeployments, removeDeployment } from '#manager/state/history/records
 import { removeRevisions } from '#manager/state/history/storage';
 import { allRecords, putRecord } from '#manager/state/places/records';
 import type { ReadTx, WriteTx } from '#manager/state/store/types';
+import { msOfTimestamp } from '#model/base/time';
 import { followedStacks } from '#model/git/followed';
 import { hostnameOf } from '#model/node/basics';
 import { openOperations } from '#model/volumes/operations';
@@ -90,9 +91,11 @@ function removeRecords(tx: WriteTx, copy: StackCopy): void {
 
 /** Makes the next part of the removal. Its commit brings about the one after. */
 export function advanceRemoval(tx: WriteTx, copy: StackCopy, nowMs: number): void {
+  const hasExpired = msOfTimestamp(copy.expiresAt) <= nowMs;
+  const why = `the copy ${copy.stack} ${hasExpired ? 'has expired' : 'is being removed'}`;
   for (const operation of openOperations(tx)) {
     const isEarly = operation.phase < VolumeOperationPhase.COMMITTED;
-    if (operation.copyId === copy.id && isEarly) cancelOperation(tx, operation, nowMs);
+    if (operation.copyId === copy.id && isEarly) cancelOperation(tx, operation, nowMs, why);
   }
   const owned = ownedBy(tx, copy);
   for (const { table, id } of owned.slice(0, removalsPerTransactionMax)) {

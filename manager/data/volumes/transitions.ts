@@ -95,13 +95,13 @@ export function cancelOperation(
   tx: WriteTx,
   operation: VolumeOperation,
   nowMs: number,
+  error = 'a user cancelled it',
 ): VolumeOperation {
   const { id, kind, phase, fromNodeId, toNodeId, toHostname } = operation;
   const subject = `${verbOf(operation)} of ${volumesText(volumeNamesOf(operation))}`;
   const refuse = (why: string): ShoalError =>
     new ShoalError('failed_precondition', `cannot cancel the ${subject}: ${why}`);
   if (!isOpen(operation)) throw refuse('it has ended');
-  const error = 'a user cancelled it';
   const cancelled = { ...operation, isCancelled: true };
   if (phase === COMMITTED) {
     const isStuck = kind === MOVE && isLost(tx.node.get(toNodeId));
