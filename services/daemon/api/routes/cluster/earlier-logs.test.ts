@@ -124,6 +124,18 @@ test('an old time, a removed node, a node that is down or older → each is name
   assert.match(typo.text, /"node m1","State":"empty".*"node w1","State":"pending"/);
 });
 
+test('erase: a prefix of an id → taken if it is as long as in lists', async (t) => {
+  const { site, ran, text } = await startWorld(t);
+  const { ID } = await site.post('/services/create', serviceOf('shop', 'web'));
+  await ran('secret', ID, 'shop_web', 'shop');
+  const erase = (length: number) =>
+    site.api.call('DELETE', `/shoal/v1/services/${ID.slice(0, length)}/logs`);
+  assert.equal((await erase(3)).status, 404);
+  assert.equal(linesIn(await text(shop())), 'secret');
+  assert.match((await erase(12)).text, /"Service":"shop_web".*"node w1","State":"erased"/);
+  assert.equal(linesIn(await text(shop())), '');
+});
+
 test('a listed task of a removed node, or no archive for all tasks → the read is complete', async (t) => {
   const { site, store, ran, text } = await startWorld(t);
   const { ID } = await site.post('/services/create', serviceOf('shop', 'web'));

@@ -2,8 +2,9 @@
 import { must } from '#lib/assert';
 import { isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { mapInBatches } from '#lib/slices';
+import { shortId } from '#lib/text/human';
 import { createListKeptLogsRequest } from '#proto/gen/shoal';
-import { type LogErasure, type Node, NodeStatusState } from '#proto/gen/swarm';
+import { type LogErasure, type Node, NodeStatusState, type Service } from '#proto/gen/swarm';
 import type { ErasedLogsJson } from '#services/shared/api-types/logs';
 import { requireArchive } from '../../archive/lookup.ts';
 import type { ApiRequest } from '../../http/request.ts';
@@ -95,13 +96,20 @@ async function requireLogs(
   throw new ShoalError('not_found', problem + doubts.join(''));
 }
 
+/**
+ * A prefix of the id must be as long as the one that lists print. A shorter one may be a typing
+ * error or the name of a removed service, and an erasure cannot be undone.
+ */
+function isMeant({ id, spec }: Service, wanted: string): boolean {
+  return wanted === spec?.annotations?.name || wanted.startsWith(shortId(id));
+}
+
 async function eraseLogs(deps: RouteDeps, request: ApiRequest): Promise<ErasedLogsJson> {
   const { backend } = deps;
   const control = backend.swarm.control();
   const wanted = request.param('id');
   const found = await unlessMissing(resolveService(control, request, wanted));
-  // The name of a removed service may be the beginning of another one's id.
-  const existing = [found?.id, found?.spec?.annotations?.name].includes(wanted) ? found : undefined;
+  const existing = found && isMeant(found, wanted) ? found : undefined;
   const nodes = (await listNodes(control, request)).filter(({ description }) => description);
   const empty = new Set(existing ? [] : await requireLogs(deps, request, nodes, wanted));
   const service = existing?.spec?.annotations?.name ?? wanted;
