@@ -40,6 +40,26 @@ test('texts, cases and expressions → the starts of their lines, whatever the o
   }
 });
 
+test('coloured lines → searched as a terminal shows them, unless the pattern names a code', async () => {
+  const lines = ['\x1b[32mINFO\x1b[0m ä\n', '\n', '\x1b[1;31mERROR\x1b[m payment\n', 'ERROR 31m'];
+  const starts = lines.map((_, index) => Buffer.byteLength(lines.slice(0, index).join('')));
+  for (const [text, flags, expected] of [
+    ['ERROR payment', '', [2]],
+    ['info Ä', 'i', [0]],
+    ['^\\bERROR\\b', 'E', [2, 3]],
+    ['31m', '', [3]],
+    ['\x1b[32m', '', [0]],
+    ['\\x1b\\[1;31m', 'E', [2]],
+  ] as const) {
+    const found = await finder(text, flags)(Buffer.from(lines.join('')));
+    assert.deepEqual(
+      found,
+      expected.map((index) => starts[index]),
+      text,
+    );
+  }
+});
+
 test('a bad pattern → refused with the reason', () => {
   assert.throws(() => finder('a(', 'E'), /invalid regular expression.*Unterminated group/);
   assert.throws(() => finder('[[:digit:]]', 'E'), /write \\d/);
@@ -49,7 +69,7 @@ test('a bad pattern → refused with the reason', () => {
 
 test('an expression that backtracks without end → stopped, and the next search works', async () => {
   const text = Buffer.from(`${'a'.repeat(100)}!\n`);
-  const stopped = assert.rejects(finder('^(a+)+$', 'E')(text), /took more than 5 s/);
+  const stopped = assert.rejects(finder('^(a+)+$', 'E')(text), /more than 5 s.*limit its repeats/);
   const next = finder('a!', 'E')(text);
   await settle();
   clock.advance(matchMsMax);

@@ -1,5 +1,7 @@
 /**
- * Finds the lines of a large text that contain a user's text or match their regular expression.
+ * Finds the lines of a large text that contain a user's text or match their regular expression, as a
+ * terminal shows them: without colour codes.
+ *
  * Expressions run in a worker thread, which can be ended if one of them backtracks without end. The
  * linear engine of `linear-pattern.ts` needs no thread, but is 15 times slower on such texts.
  */
@@ -28,6 +30,9 @@ export const matchMsMax = 5_000;
 /** A worker takes 10 MB, so it ends when it is idle. */
 const idleMsMax = 15_000;
 const lineFeed = 10;
+const escapeByte = 0x1b;
+// biome-ignore lint/suspicious/noControlCharactersInRegex: matches the colour codes of terminals.
+const colourCodes = /\x1b\[[\d;:?]{0,64}[A-Za-z]/g;
 
 interface Question {
   readonly expression: RegExp;
@@ -76,9 +81,8 @@ async function ask(expression: RegExp, text: Buffer, clock: Clock): Promise<read
   if (starts === undefined) {
     await worker.terminate();
     const problem = `the regular expression took more than ${matchMsMax / 1_000} s for a few lines`;
-    throw new ShoalError('resource_exhausted', `${problem}: write it without nested repeats`, {
-      details: searchLimit,
-    });
+    const remedy = 'limit its repeats, as in .{0,200} for .*, and put none inside another';
+    throw new ShoalError('resource_exhausted', `${problem}: ${remedy}`, { details: searchLimit });
   }
   worker.off('error', fail).unref();
   const end = (): void => void takeWorker().terminate();
@@ -94,6 +98,25 @@ function findText(text: Buffer, wanted: Buffer): readonly number[] {
     at = end < 0 ? -1 : text.indexOf(wanted, end + 1);
   }
   return starts;
+}
+
+/** A text without colour codes costs only one quick scan more. */
+function withoutColours(find: FindLines): FindLines {
+  return async (text) => {
+    if (!text.includes(escapeByte)) return find(text);
+    // This encoding keeps all other bytes as they are.
+    const plain = Buffer.from(text.toString('latin1').replace(colourCodes, ''), 'latin1');
+    // Both texts have the same lines.
+    let inPlain = 0;
+    let inText = 0;
+    return (await find(plain)).map((start) => {
+      while (inPlain < start) {
+        inPlain = plain.indexOf(lineFeed, inPlain) + 1;
+        inText = text.indexOf(lineFeed, inText) + 1;
+      }
+      return inText;
+    });
+  };
 }
 
 function expressionOf({ text, isRegexp, ignoresCase }: LinePattern): RegExp {
@@ -125,8 +148,22 @@ export function lineFinder(
   if (wanted.length === 0 || wanted.length > patternBytesMax || wanted.includes(lineFeed)) {
     throw invalid(`the text to search for must be one line of 1 to ${patternBytesMax} bytes`);
   }
-  if (!pattern.isRegexp && !pattern.ignoresCase) return async (text) => findText(text, wanted);
-  const expression = expressionOf(pattern);
+  const find: FindLines =
+    pattern.isRegexp || pattern.ignoresCase
+      ? expressionFinder(expressionOf(pattern), clock, onWaited)
+      : async (text) => findText(text, wanted);
+  return asksForCodes(pattern) ? find : withoutColours(find);
+}
+
+function asksForCodes({ text, isRegexp }: LinePattern): boolean {
+  return text.includes('\x1b') || (isRegexp && /\\(x|u00)1b/i.test(text));
+}
+
+function expressionFinder(
+  expression: RegExp,
+  clock: Clock,
+  onWaited?: (ms: number) => void,
+): FindLines {
   return (text) => {
     const beginMs = clock.monotonic();
     return turns.run(() => {
