@@ -68,6 +68,7 @@ import { ShimExits } from './shims/shim-exits.ts';
 import { ShimGroups, type ShimGroupsDeps } from './shims/shim-groups.ts';
 import { askShim, ShimWatch } from './shims/shim-watch.ts';
 import { endStrayShims } from './shims/stray-shims.ts';
+import { ImageOwners } from './userns/image-owners.ts';
 import { MappedMounts } from './userns/mapped-mounts.ts';
 
 /** Enough for the exit and the restart of every container of a node. */
@@ -231,6 +232,7 @@ export class ContainerdRuntime implements Runtime {
       runtimes: this.ociRuntimes,
       shimGroups: this.#shimGroups,
       mappedMounts: this.#mappedMounts,
+      owners: new ImageOwners(views),
       imageMounts: new ImageMounts({ snapshotter }, imageDeps),
       logs,
       removedLogs,

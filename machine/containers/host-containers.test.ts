@@ -14,19 +14,22 @@ async function withFile(t: TestContext) {
   const file = join(source, 'file');
   await writeFile(file, '');
   await Promise.all([chmod(source, 0o755), chmod(file, 0o644)]);
-  const obstacleOf = async (more: Partial<MountRequest>, user = '0'): Promise<string> => {
+  const obstacleOf = async (more: Partial<MountRequest>, user = '0', ofImage = '') => {
     const mount: MountRequest = { type: 'bind', source, target: '/app', options: ['ro'], ...more };
     const info = { request: requestOf('c', 'web', [], { user, mounts: [mount] }), pid: 0 };
-    const deps = { volumes: { find: async () => undefined } } as unknown as HostContainerDeps;
+    const runtime = { containers: { usernsObstacle: async () => ofImage } };
+    const volumes = { find: async () => undefined };
+    const deps = { runtime, volumes } as unknown as HostContainerDeps;
     return (await examineHostContainer(info as ContainerInfo, deps)).obstacle;
   };
   return { file, obstacleOf };
 }
 
-test('host container: a high user, or a closed file of the node → an obstacle', async (t) => {
+test('host container: a high user, or a closed file of the node or the image → an obstacle', async (t) => {
   const { file, obstacleOf } = await withFile(t);
   assert.equal(await obstacleOf({}), '');
   assert.match(await obstacleOf({}, '1:70000'), /70000 is above 65535/);
+  assert.equal(await obstacleOf({}, '0', 'a closed file'), 'a closed file');
   await chmod(file, 0o640);
   assert.match(await obstacleOf({}), /file, which not every user of the node may read/);
   assert.equal(await obstacleOf({ volume: 'data' }), '');

@@ -14,7 +14,7 @@ import type { LocalVolumes } from '../volumes/volumes.ts';
 const filesMax = 1_000;
 
 export interface HostContainerDeps {
-  readonly runtime: Pick<Runtime, 'images'>;
+  readonly runtime: Pick<Runtime, 'images' | 'containers'>;
   readonly volumes: Pick<LocalVolumes, 'find'>;
 }
 
@@ -83,5 +83,5 @@ export async function examineHostContainer(
     const obstacle = await mountObstacle(mount, deps);
     if (obstacle) return { runsAsRoot, obstacle };
   }
-  return { runsAsRoot, obstacle: '' };
+  return { runsAsRoot, obstacle: await deps.runtime.containers.usernsObstacle(imageId) };
 }

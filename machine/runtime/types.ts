@@ -212,6 +212,8 @@ export interface Containers {
    * ids until this one is removed. Idempotent. Errors: resource_exhausted.
    */
   reserveIds(id: string): Promise<number>;
+  /** Why the image's files keep it out of a user namespace; empty if they do not, or it is gone. */
+  usernsObstacle(image: string): Promise<string>;
   /**
    * Creates the container, its snapshot and its log files, but does not start it. Idempotent by id.
    */

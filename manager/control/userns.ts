@@ -76,7 +76,10 @@ async function surveyNode({ agentOf }: ControlDeps, node: Node): Promise<Survey>
     return { containers, nodeProblems: lack === undefined ? [] : problem(lack) };
   } catch (error) {
     if (!isShoalError(error)) throw error;
-    return { containers: [], nodeProblems: problem(lack ?? error.message) };
+    // A node remembers the images that it has searched, so the next attempt gets further.
+    const isSlow = error.code === 'deadline_exceeded';
+    const reason = isSlow ? 'it has not finished searching its files: try again' : error.message;
+    return { containers: [], nodeProblems: problem(lack ?? reason) };
   }
 }
 

@@ -79,6 +79,23 @@ test('memory limit on a kernel without the controller → created, with a warnin
   assert.match(warnings[0] ?? '', /^the memory limit is ignored/);
 });
 
+test('a user namespace, and a file in the image that it could not read → refused', async () => {
+  const deps = {
+    layerChecks,
+    store: {
+      find: async () => ({}),
+      details: async () => ({ config: { ...plainImage, platform: nodePlatform('x64') } }),
+    },
+    runtimes: { choose: async () => ({ name: 'runc', binary: '' }) },
+    owners: { obstacle: async () => 'a file is closed' },
+  } as unknown as ContainersDeps;
+  const creator = new Creator({} as ContainersOptions, deps, new RecordStore(deps.connection));
+  await assert.rejects(
+    creator.create(requestOf('c', 'web', ['x'], { firstId: 0x7000_0000 })),
+    /cannot have its own user namespace, because a file is closed/,
+  );
+});
+
 test("labels in containerd → the container's name and owners, and nothing that it would refuse", () => {
   const service = { 'com.docker.swarm.service.name': 'db' };
   const others = {

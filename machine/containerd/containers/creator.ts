@@ -8,6 +8,7 @@ import { isShoalError, ShoalError, unlessCode } from '#lib/errors';
 import { isWasm } from '#model/base/platform';
 import { signalNumber } from '#model/kernel/signals';
 import { plainRuntime } from '#model/service/runtimes';
+import { cannotBePrivate } from '#model/userns/obstacles';
 import { createContainer } from '#proto/gen/containerd/containers';
 import { Options } from '#proto/gen/containerd/runc';
 import type { Mount } from '#proto/gen/containerd/types';
@@ -57,6 +58,10 @@ export class Creator {
     const image = await this.#image(request);
     const isModule = isWasm(image.config.platform);
     const runtime = await this.#deps.runtimes.choose(request, isModule);
+    if (request.firstId !== undefined) {
+      const obstacle = await this.#deps.owners.obstacle(image.chainId);
+      if (obstacle !== '') throw cannotBePrivate(`container ${request.name}`, obstacle);
+    }
     const users = await this.#deps.users.read(image.chainId);
     const hasImages = request.mounts.some(({ type }) => type === 'image');
     const { images, mounts } = hasImages

@@ -14,6 +14,7 @@ import type { NodeRuntimes } from '../runtimes/node-runtimes.ts';
 import type { ShimExits } from '../shims/shim-exits.ts';
 import type { ShimGroups } from '../shims/shim-groups.ts';
 import type { BundlePlaces } from '../shims/stray-bundles.ts';
+import type { ImageOwners } from '../userns/image-owners.ts';
 import type { MappedMounts } from '../userns/mapped-mounts.ts';
 import type { CgroupMounts } from './cgroup.ts';
 import type { ImageMounts } from './image-mounts.ts';
@@ -32,6 +33,7 @@ export interface ContainersOptions {
 export interface ContainersDeps extends Omit<LoadDeps, 'snapshotter'> {
   readonly logger: Logger;
   readonly users: ImageUsers;
+  readonly owners: ImageOwners;
   readonly runtimes: Pick<NodeRuntimes, 'choose'>;
   readonly imageMounts: ImageMounts;
   readonly mappedMounts: MappedMounts;

@@ -347,6 +347,7 @@ export class FakeRuntime implements Runtime {
   #createContainers(): Containers {
     return {
       reserveIds: async (id) => chooseRange(id, new Set()) ?? 0,
+      usernsObstacle: async () => '',
       create: (request) => this.#create(request),
       start: async (id) => this.#start(id),
       wait: async (id, signal) => {

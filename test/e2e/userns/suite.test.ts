@@ -51,6 +51,22 @@ async function listArchive(...args: string[]): Promise<string> {
     .join('\n');
 }
 
+async function highOwnerInImage(): Promise<void> {
+  const runWith = async (mode: string) => {
+    const script = `echo key >/key; chown 70000:70000 /key; chmod ${mode} /key`;
+    await docker('run', '--name', `high${mode}`, 'busybox', 'sh', '-c', script);
+    await docker('commit', `high${mode}`, `high:${mode}`);
+    await docker('rm', `high${mode}`);
+    const flags = ['--rm', '--label', 'shoal.userns=private'];
+    return lab.docker('w1', 'run', ...flags, `high:${mode}`, 'cat', '/key');
+  };
+  assert.equal((await runWith('644')).stdout, 'key\n');
+  assert.match(
+    (await runWith('600')).stderr,
+    /only the user 70000, .* may read \/key in its image/,
+  );
+}
+
 async function sameView(): Promise<void> {
   const script =
     'echo ready >/dev/stdout; mkdir /www; echo page >/www/index.html; httpd -f -h /www';
@@ -287,6 +303,7 @@ describe('user namespaces', () => {
     restrictedSources,
   );
   test('cp, export, diff and commit → the same results as without one', sameFiles);
+  test('an image with a file that only a high owner may read → refused', long, highOwnerInImage);
   test('service debug and run → join it, and get their own', debugAndRun);
   test('a setting that cannot work → refused with the way out, and nothing is made', refusals);
   test(
