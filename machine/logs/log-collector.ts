@@ -170,13 +170,19 @@ export class LogCollector {
 
   /**
    * Starts copying the container's output, including output from before this call. Does nothing if
-   * that has begun. Files are not copied if the container's log driver is `none`.
+   * that has begun. Files are not copied if the container's log driver is `none`. `isCutOff` says
+   * that the container has vanished without an exit, so that its output may have gaps.
    */
-  follow(id: string, requested?: LogSettings, owner?: LogOwner): Promise<void> {
-    return this.#opening.run(id, () => this.#follow(id, requested, owner));
+  follow(id: string, requested?: LogSettings, owner?: LogOwner, isCutOff = false): Promise<void> {
+    return this.#opening.run(id, () => this.#follow(id, requested, owner, isCutOff));
   }
 
-  async #follow(id: string, requested?: LogSettings, owner?: LogOwner): Promise<void> {
+  async #follow(
+    id: string,
+    requested?: LogSettings,
+    owner?: LogOwner,
+    isCutOff = false,
+  ): Promise<void> {
     if (this.#logs.has(id)) return;
     const folder = this.folder(id);
     const isKept = requested?.driver !== noLogDriver;
@@ -186,6 +192,7 @@ export class LogCollector {
     const deps = {
       ...{ ...this.#deps, block: this.#block },
       ...(owner?.hasOwnSize === false && { backlogRoom: () => this.#backlogRoom() }),
+      isCutOff,
       onSkipped: () => owner && this.onSkipped(owner),
     };
     const limits = (owner ? taskLimitsOf : limitsOf)(this.#options.limits, requested);

@@ -244,6 +244,27 @@ describe('container log', () => {
       await assert.rejects(read(folder), { code: 'Z_BUF_ERROR' });
     }));
 
+  it('zeros that a power cut has left → a note on its own line; other zeros stay', async () => {
+    const note = (bytes: number) =>
+      `[${bytes} bytes of output were lost when the node went down]\n`;
+    const zeros = (count: number) => '\0'.repeat(count);
+    for (const [raw, isCutOff, expected] of [
+      [`a\n${zeros(333)}`, true, ['a\n', note(333)]],
+      [`a\0b\ncut${zeros(50_001)}`, true, ['a\0b\n', 'cut\n', note(50_000)]],
+      [`${zeros(8_192)}later\n${zeros(9)}`, true, [note(8_192), 'later\n', note(9)]],
+      [zeros(3), true, [note(3)]],
+      [`a\n${zeros(333)}`, false, ['a\n', zeros(333)]],
+    ] as const) {
+      await inFolder(async (folder) => {
+        await appendFile((await createRawFiles(folder)).stdout, raw);
+        const log = await ContainerLog.open(folder, limits, { ...deps, isCutOff });
+        for (const atEnd of [false, true]) while (await log.copyBatch(atEnd));
+        await log.close();
+        assert.deepEqual(await read(folder), expected);
+      });
+    }
+  });
+
   it('rotation with compression → fewer bytes on disk, all lines readable from any place', () =>
     inFolder(async (folder) => {
       const compressing: LogLimits = { ...limits, segmentsMax: 9, isCompressed: true };

@@ -28,6 +28,8 @@ export interface RawCopierDeps {
   backlogRoom?(): number;
   /** Called when output was skipped. */
   onSkipped?(): void;
+  /** Whether the container has vanished without an exit, as in a power cut. */
+  readonly isCutOff?: boolean;
 }
 
 export function createBlock(limits: LogLimits): Buffer {
@@ -93,6 +95,20 @@ export function renderFrames(
   return frames;
 }
 
+/**
+ * After a power cut, the data that had not reached the disk reads as zeros, up to the end of a block
+ * or of the file. Returns where the first such gap begins in `bytes`, which are at `start`, or -1.
+ */
+function findGap(bytes: Buffer, start: number, reachesEnd: boolean): number {
+  const ends: number[] = [];
+  for (let end = blockBytes - (start % blockBytes); end <= bytes.length; end += blockBytes) {
+    ends.push(end);
+  }
+  if (reachesEnd) ends.push(bytes.length);
+  const end = ends.find((at) => bytes[at - 1] === 0);
+  return end === undefined ? -1 : bytes.subarray(0, end).findLastIndex((byte) => byte !== 0) + 1;
+}
+
 export class RawCopier {
   readonly #path: string;
   readonly #stream: FrameStream;
@@ -131,8 +147,18 @@ export class RawCopier {
     const { block } = this.#deps;
     const length = Math.min(block.length, Math.max(this.#limits.batchBytesMax, lineBytesMax + 1));
     const { bytesRead } = await handle.read(block, 0, length, start);
-    const reachesEnd = start + bytesRead >= size;
-    const bytes = block.subarray(0, bytesRead);
+    let bytes = block.subarray(0, bytesRead);
+    const gap = this.#deps.isCutOff ? findGap(bytes, start, start + bytesRead >= size) : -1;
+    if (gap === 0) {
+      await this.#skipGap(handle, start);
+      return true;
+    }
+    if (gap > 0) {
+      // A line that was cut takes the first zero for its line feed.
+      const isWhole = bytes[gap - 1] === lineFeed;
+      bytes = bytes.fill(lineFeed, gap, gap + 1).subarray(0, isWhole ? gap : gap + 1);
+    }
+    const reachesEnd = start + bytes.length >= size;
     // The pieces of a long line stay in one file if they can, so that a search sees it whole.
     const linesEnd = reachesEnd ? 0 : bytes.lastIndexOf(lineFeed) + 1;
     const ends = pieceEnds(linesEnd > 0 ? bytes.subarray(0, linesEnd) : bytes, atEnd && reachesEnd);
@@ -180,16 +206,32 @@ export class RawCopier {
     const { block } = this.#deps;
     const { bytesRead } = await handle.read(block, 0, lineBytesMax, middle);
     const target = middle + block.subarray(0, bytesRead).indexOf(lineFeed) + 1;
-    const note = Buffer.from(`[${target - start} bytes of output were written too fast to keep]\n`);
-    const times = this.#times;
-    const now = this.#deps.clock.now();
-    const rawStart = target - note.length;
-    const frames = renderFrames(this.#stream, note, [note.length], rawStart, now, times);
     // This comes first, because the backlog may have filled the disk.
     await this.#punch(target - (target % blockBytes));
-    await this.#writer.append(this.#stream, frames, target);
+    await this.#skipTo(target, `${target - start} bytes of output were written too fast to keep`);
     this.#deps.onSkipped?.();
     return target;
+  }
+
+  async #skipGap(handle: FileHandle, start: number): Promise<void> {
+    const { block } = this.#deps;
+    let end = start;
+    for (;;) {
+      const { bytesRead } = await handle.read(block, 0, block.length, end);
+      const text = block.subarray(0, bytesRead).findIndex((byte) => byte !== 0);
+      end += text < 0 ? bytesRead : text;
+      if (text >= 0 || bytesRead === 0) break;
+    }
+    await this.#skipTo(end, `${end - start} bytes of output were lost when the node went down`);
+  }
+
+  /** Puts a note in the place of the output before `target`. */
+  async #skipTo(target: number, reason: string): Promise<void> {
+    const note = Buffer.from(`[${reason}]\n`);
+    const now = this.#deps.clock.now();
+    const rawStart = target - note.length;
+    const frames = renderFrames(this.#stream, note, [note.length], rawStart, now, this.#times);
+    await this.#writer.append(this.#stream, frames, target);
   }
 
   /** Frees the copied part of the file, to which the shim keeps appending. */

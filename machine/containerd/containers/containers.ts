@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { within } from '#lib/clock';
-import { explain, isShoalError, ShoalError } from '#lib/errors';
+import { explain, isShoalError, ShoalError, unlessMissing } from '#lib/errors';
 import { Limiter } from '#lib/limiter';
 import { abortable } from '#lib/signal';
 import { hasReadableLog, noLogDriver, unreadableLogText } from '#model/logging/log-driver';
@@ -144,6 +144,14 @@ export class ContainerdContainers implements Containers {
 
   reserveIds(id: string): Promise<number> {
     return this.#ids.reserve(id);
+  }
+
+  async usernsObstacle(image: string): Promise<string> {
+    const { store, owners } = this.#deps;
+    const info = await store.find(image);
+    if (info === undefined) return '';
+    const { chainId } = await store.details(info.targetDigest);
+    return (await unlessMissing(owners.obstacle(chainId))) ?? '';
   }
 
   async create(request: ContainerRequest): Promise<void> {
@@ -361,14 +369,15 @@ export class ContainerdContainers implements Containers {
    */
   async reconcile(): Promise<void> {
     const records = await this.#records.load();
-    await within(this.#deps.clock, shimWaitMsMax, this.#settleExited(records));
+    const tasks = await within(this.#deps.clock, shimWaitMsMax, this.#settleExited(records));
     const known = new Set(records.map((record) => record.request.id));
     for (const error of this.#records.damaged) this.#deps.logger.error(explain(error));
     for (const { request, startedAt, exit } of records) {
       if (startedAt === undefined) continue;
       const { id, log } = request;
       if (exit === undefined) {
-        await this.#ofOneLog(id, this.#deps.logs.follow(id, log, ownerOf(request)));
+        const isCutOff = tasks?.has(id) === false;
+        await this.#ofOneLog(id, this.#deps.logs.follow(id, log, ownerOf(request), isCutOff));
         this.#exits.follow(id);
       }
       // Also that of an ended container, whose last lines may still wait.
@@ -394,9 +403,9 @@ export class ContainerdContainers implements Containers {
 
   /**
    * Deletes the tasks whose exits were recorded before a crash of this process. Never rejects: the
-   * container's removal or next start tries again.
+   * container's removal or next start tries again. Returns containerd's tasks, if it has listed them.
    */
-  async #settleExited(records: readonly ContainerRecord[]): Promise<void> {
+  async #settleExited(records: readonly ContainerRecord[]) {
     const report = (error: unknown): undefined => {
       this.#deps.logger.warn('cannot delete the task of an ended container', {
         reason: explain(error),
@@ -416,6 +425,7 @@ export class ContainerdContainers implements Containers {
     };
     const ids = records.flatMap(({ request: { id }, exit }) => (exit && tasks?.has(id) ? id : []));
     await Promise.all(ids.map((id) => settle(id).catch(report)));
+    return tasks;
   }
 
   async #removeStrayLog(id: string): Promise<void> {

@@ -42,7 +42,9 @@ function validateContainer(container: Container, source: Source): void {
   );
   // Shoal accepts every label that comes from the image.
   const ofImage = source.images.get(container.Image)?.Config?.Labels ?? {};
-  const labels = Object.entries(container.Config.Labels ?? {}).filter(([key]) => !Object.hasOwn(ofImage, key));
+  const labels = Object.entries(container.Config.Labels ?? {}).filter(
+    ([key]) => !Object.hasOwn(ofImage, key),
+  );
   const sent = { ...body, Labels: Object.fromEntries(labels) };
   checkName(nameOf(container));
   const { place } = createRequestOf(sent, '', { image: undefined, cgroupVersion: '2', peers });
