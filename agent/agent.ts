@@ -246,7 +246,7 @@ export class Agent {
     };
     this.#reporting = parts.reporter.run(this.#stop.signal).catch(this.#deps.onBroken);
     this.#orphans.start();
-    this.edge.start(networks.edge);
+    this.edge.start(networks.edge, () => this.tasks());
     this.#floating.start();
     this.#describer.start();
     if (this.#session.state.manager !== undefined) this.#reportToSession(parts);

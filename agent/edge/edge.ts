@@ -11,6 +11,7 @@ import type { NetworkReport, TableSource } from '#machine/network/table-source';
 import { routeProblemsMax } from '#model/edge/report-limits';
 import type { EdgeReport, EdgeUpdate, TableNode } from '#proto/gen/shoal';
 import type { EdgeSupport } from '#proto/gen/swarm';
+import { HoldWatch, type HoldWatchDeps } from './hold-watch.ts';
 import { type EdgeKeys, noKeys } from './keys.ts';
 import { LeaderCall } from './leader-call.ts';
 import { hasRoutes } from './plan.ts';
@@ -19,7 +20,9 @@ import { SavedKeys, type SavedKeysDeps } from './saved-keys.ts';
 import { conditionOf, type Outcome, statusOf } from './status.ts';
 import type { EdgeFigures, NodeTrafficTotal } from './types.ts';
 
-export interface NodeEdgeDeps extends SavedKeysDeps {
+export interface NodeEdgeDeps
+  extends SavedKeysDeps,
+    Pick<HoldWatchDeps, 'runtime' | 'readKernelFile'> {
   readonly proxy: EdgeProxy;
   readonly tables: Pick<TableSource, 'tables' | 'onChange' | 'isConnected' | 'reportChanged'>;
   readonly conditions?: Pick<NodeConditions, 'set' | 'expect'>;
@@ -45,6 +48,7 @@ export class NodeEdge implements EdgeFigures {
   readonly #origins = new WeakMap<EdgeKeys, { call: LeaderCall; version: number }>();
   #call: LeaderCall | undefined;
   #loop: ProxyLoop | undefined;
+  #holds: HoldWatch | undefined;
   #haproxyVersion = '';
   #unwatch: () => void = () => undefined;
 
@@ -61,7 +65,10 @@ export class NodeEdge implements EdgeFigures {
   }
 
   /** Begins to drive the proxy. Until then, one of an earlier run keeps what it has. */
-  start(networks: EdgeNetworks & Pick<EdgePaths, 'takenPorts'>): void {
+  start(
+    networks: EdgeNetworks & Pick<EdgePaths, 'takenPorts'>,
+    tasks: HoldWatchDeps['tasks'],
+  ): void {
     this.#loop = new ProxyLoop({
       ...this.#deps,
       networks,
@@ -72,6 +79,9 @@ export class NodeEdge implements EdgeFigures {
       onConfirmed: () => this.#deps.tables.reportChanged(),
     });
     this.#loop.start();
+    const onChange = (): void => this.#reportHolds();
+    this.#holds = new HoldWatch({ ...this.#deps, networks, tasks, onChange });
+    this.#holds.start();
   }
 
   /** The proxy keeps serving. */
@@ -79,6 +89,7 @@ export class NodeEdge implements EdgeFigures {
     this.#unwatch();
     this.#endCall(new ShoalError('cancelled', 'the agent stops'));
     await this.#loop?.stop();
+    await this.#holds?.stop();
     await this.#saved.stop();
     this.#deps.conditions?.set(conditionKey, undefined);
   }
@@ -147,12 +158,17 @@ export class NodeEdge implements EdgeFigures {
       this.#setKeys(own);
     });
     this.#call = call;
+    this.#reportHolds();
     try {
       yield* call.run(updates);
     } finally {
       if (this.#call === call) this.#call = undefined;
       this.#forgetUnusedKeys();
     }
+  }
+
+  #reportHolds(): void {
+    if (this.#holds !== undefined) this.#call?.reportHolds(this.#holds.report);
   }
 
   #endCall(reason: ShoalError): void {

@@ -13,6 +13,7 @@ export const noKeys: EdgeKeys = {
   trustedProxies: [],
   isLeaving: false,
   usersKey: '',
+  ownConnections: [],
 };
 
 export function withUpdate(before: EdgeKeys, update: EdgeUpdate): EdgeKeys {
@@ -23,15 +24,14 @@ export function withUpdate(before: EdgeKeys, update: EdgeUpdate): EdgeKeys {
   for (const host of update.removedCertificates) certificates.delete(host);
   const challenges = new Map([...before.challenges, ...Object.entries(update.setChallenges)]);
   for (const token of update.removedChallenges) challenges.delete(token);
-  const { isServing, trustedProxies, isLeaving, usersKey } = update.settings ?? before;
-  return { isServing, trustedProxies, isLeaving, usersKey, certificates, challenges };
+  return { ...before, ...update.settings, certificates, challenges };
 }
 
-/** The update that leads from `noKeys` to `keys`. */
+/** The update that leads from `noKeys` to `keys`, without the connections, which are soon gone. */
 export function asUpdate(keys: EdgeKeys): EdgeUpdate {
   const { isServing, trustedProxies, isLeaving, usersKey, certificates, challenges } = keys;
   return EdgeUpdate.create({
-    settings: { isServing, trustedProxies, isLeaving, usersKey },
+    settings: { isServing, trustedProxies, isLeaving, usersKey, ownConnections: [] },
     setCertificates: [...certificates].map(([host, certificate]) => ({ host, ...certificate })),
     setChallenges: Object.fromEntries(challenges),
     isComplete: true,

@@ -6,16 +6,18 @@ import { deepEqual } from '#model/base/equal';
 import { trafficEntriesMax } from '#model/edge/report-limits';
 import { followedBy } from '#model/edge/traffic-counts';
 import { EdgeReport, type EdgeTraffic, type EdgeUpdate } from '#proto/gen/shoal';
+import { type HoldReport, noHolds } from './hold-watch.ts';
 import { type EdgeKeys, noKeys, withUpdate } from './keys.ts';
 import { merged } from './traffic.ts';
 
-export type EdgeStatus = Omit<EdgeReport, 'traffic'>;
+export type EdgeStatus = Omit<EdgeReport, 'traffic' | keyof HoldReport>;
 
 export class LeaderCall {
   readonly #stream: StreamWaiter;
   readonly #onKeys: (keys: EdgeKeys) => void;
   #version = 0;
   #status: EdgeStatus | undefined;
+  #holds = noHolds;
   #traffic: EdgeTraffic[] = [];
 
   /** `onKeys` gets only complete states, and none after the end of the call. */
@@ -38,6 +40,11 @@ export class LeaderCall {
     this.#stream.wake();
   }
 
+  reportHolds(holds: HoldReport): void {
+    this.#holds = holds;
+    this.#stream.wake();
+  }
+
   /** The entries are summed up while the leader does not read. */
   addTraffic(entries: readonly EdgeTraffic[]): void {
     this.#traffic = merged([...this.#traffic, ...entries], followedBy);
@@ -50,7 +57,7 @@ export class LeaderCall {
     let sent: EdgeStatus | undefined;
     try {
       while (!stream.isEnded) {
-        const status = this.#status;
+        const status = this.#status && { ...this.#status, ...this.#holds };
         if (status === undefined || (this.#traffic.length === 0 && deepEqual(status, sent))) {
           await stream.wait();
           continue;

@@ -55,7 +55,7 @@ test('edge plan: a canary at 10 % beside three tasks → it has a tenth of the w
 });
 
 test('edge plan: a held service → its routes but the fallback wait, and its tasks are watched', () => {
-  const hold = { taskId: 'db', waitMs: 1 };
+  const hold = { taskId: 'db', waitMs: 1, awaitedIds: ['db'] };
   const routes = [host, '*:80'].map((name) => TableRoute.create({ host: name }));
   const table = NetworkTable.create({
     services: [TableService.create({ serviceId: 'web', routes, hold })],

@@ -87,6 +87,7 @@ export function accept(desired: EdgeDesired, hasLua: boolean): Accepted {
     trustedProxies: [...new Set(trustedProxies)].sort(),
     isLeaving: desired.isLeaving,
     usersKey: desired.usersKey,
+    ownConnections: desired.ownConnections.filter(({ port }) => isBetween(port, 1, portMax)),
     problems,
   };
 }

@@ -47,6 +47,7 @@ import {
   type Wanted,
 } from './layout.ts';
 import { Master } from './master.ts';
+import { passesOf } from './own-requests.ts';
 import { probeTask } from './probe.ts';
 import { type MachineSettings, Program, programPaths, readMachineSettings } from './program.ts';
 import { quietPerSecondMax } from './rules.ts';
@@ -94,7 +95,7 @@ export interface HaproxyDeps extends AccessReaderDeps {
   readonly log: Logger;
 }
 
-type Input = Accepted & Pick<Wanted, 'holds'>;
+type Input = Accepted & Pick<Wanted, 'holds' | 'passes'>;
 
 export class Haproxy implements EdgeProxy {
   readonly #options: HaproxyOptions;
@@ -149,7 +150,7 @@ export class Haproxy implements EdgeProxy {
       this.#machine ??= await readMachineSettings(this.#options.listen);
       const checked = accept(desired, features.hasFilters);
       const holds = this.#holds.follow(checked.routes, this.#deps.clock.now());
-      const accepted = { ...checked, holds };
+      const accepted = { ...checked, holds, passes: passesOf(checked) };
       const { trustedProxies } = accepted;
       const hasFallback = accepted.routes.some(isFallback);
       const rate = { quietPerSecondMax: this.#options.quietPerSecondMax ?? quietPerSecondMax };

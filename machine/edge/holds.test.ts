@@ -14,7 +14,11 @@ const hasLua = spawnSync(haproxy, ['-vv'], { encoding: 'utf8' }).stdout?.include
 const trial = `
 local function outcomeWith(stopping)
   local looks = 0
-  entries = { lookup = function() looks = looks + 1; return looks == 1 end }
+  entries = { lookup = function(_, key)
+    if key:find("^web:t:") then return nil end
+    looks = looks + 1
+    return looks == 1
+  end }
   local function giving(value) return function() return value end end
   local f = { date = giving(0), sc2_conn_cur = giving(1), stopping = giving(stopping),
     fc_pp_unique_id = giving(""), req_body_len = giving(0) }

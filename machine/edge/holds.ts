@@ -59,13 +59,24 @@ local function lossOfClient(txn)
   return txn.f:req_body_len() > ${bufferedBytesMax} and "refused" or nil
 end
 
+-- own-requests.ts has the names of a connection.
+local function isOwn(hold, names)
+  local prefix = hold:match("^%d+:%d+:(.*)") .. ":"
+  for name in names:gmatch("[^,]+") do
+    if entries:lookup(prefix .. name) then return true end
+  end
+  return false
+end
+
 local function wait(txn)
   local hold, slot = txn:get_var("txn.hold"), txn:get_var("txn.target"):match("^[^:]*")
-  if not isInForce(txn, hold) then return "released" end
+  local names = txn:get_var("txn.connection") or ""
+  if not isInForce(txn, hold) or isOwn(hold, names) then return "released" end
   if txn.f:sc2_conn_cur() > ${waitingMax} then return "refused" end
-  while entries:lookup(slot) do
+  while entries:lookup(slot) and not isOwn(hold, names) do
     -- An old worker never learns that the hold has ended.
-    if not isInForce(txn, hold) or isStopping(txn) then return "refused" end
+    if isStopping(txn) then return "refused" end
+    if not isInForce(txn, hold) then return txn.c:nbsrv(slot) > 0 and "released" or "refused" end
     core.msleep(${pollMs} + txn.f:sc2_conn_cur() // ${waitingPerPollMs})
     local loss = lossOfClient(txn)
     if loss then return loss end

@@ -54,6 +54,8 @@ export interface Wanted extends Pick<Accepted, 'routes' | 'challenges' | 'usersK
   readonly certificates: Layout['certificates'];
   /** The entries of `HoldDeadlines`. */
   readonly holds?: ReadonlyMap<string, string>;
+  /** The result of `passesOf`. */
+  readonly passes?: readonly string[];
 }
 
 /** The layout for a new worker. */
@@ -185,7 +187,7 @@ function poolAdder(
 }
 
 function place(
-  { routes, challenges, certificates, isLeaving, usersKey, holds }: Wanted,
+  { routes, challenges, certificates, isLeaving, usersKey, holds, passes = [] }: Wanted,
   slotFor: (key: string, kind: SlotKind) => number,
 ): Omit<Layout, 'slots'> {
   const pools = new Map<string, Pool>();
@@ -218,6 +220,7 @@ function place(
     const token = sha256Hex(route.previewToken).toUpperCase();
     maps['previews.map'].set(token + target, addPool(preview, link, 'preview'));
   }
+  for (const key of passes) maps['node.map'].set(key, 'passes');
   if (isLeaving) maps['node.map'].set('leaving', 'true');
   return { pools, maps: { ...maps, 'challenges.map': challenges }, certificates };
 }

@@ -2,6 +2,7 @@
  * The action that asks a login service about a request. It runs in the proxy, so it works without
  * `shoald`. The question passes a socket in the jail, where the login's route selects a task.
  */
+import { namesHeader } from './own-requests.ts';
 
 export const loginFile = 'login.lua';
 export const loginSocket = 'login.sock';
@@ -50,6 +51,7 @@ local function question(txn, host, path, passed)
   return "GET " .. path .. " HTTP/1.1\r\nhost: " .. host
     .. "\r\nx-real-ip: " .. client .. "\r\nx-forwarded-for: " .. client
     .. "\r\nx-forwarded-proto: " .. txn.f:req_hdr("x-forwarded-proto")
+    .. "\r\n${namesHeader}: " .. (txn:get_var("txn.connection") or "")
     .. "\r\nx-forwarded-method: " .. txn.f:method()
     .. "\r\nx-forwarded-host: " .. txn:get_var("txn.host") .. txn:get_var("txn.port")
     .. "\r\nx-forwarded-uri: " .. address(txn) .. "\r\n" .. headers

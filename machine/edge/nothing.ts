@@ -8,4 +8,5 @@ export const nothingToServe: EdgeDesired = {
   trustedProxies: [],
   isLeaving: false,
   usersKey: '',
+  ownConnections: [],
 };

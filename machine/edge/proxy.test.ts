@@ -155,7 +155,7 @@ test('layout: h2c, TLS, the opt-out and the fallback → no slot that shares con
 });
 
 test('layout: the options of a held route change → the slots of waiting requests get the next task', async () => {
-  const hold = { taskId: 'old', waitMs: 1_000 };
+  const hold = { taskId: 'old', waitMs: 1_000, awaitedIds: ['db'] };
   type Change = Record<'compress' | 'mayRepeat' | 'isH2c', boolean>;
   const change = fc.record({
     compress: fc.boolean(),

@@ -8,6 +8,7 @@ import { answer } from './answer.ts';
 import { holdEntry, holdRules } from './holds.ts';
 import type { Link } from './layout.ts';
 import * as options from './option-rules.ts';
+import { namingRules, questionNamingRules } from './own-requests.ts';
 import { secondHopRules } from './second-hop.ts';
 import type { Scheme } from './types.ts';
 
@@ -119,6 +120,7 @@ export function requestRules(scheme: Scheme, settings: RuleSettings): string[] {
       options.canonicalRule(scheme === 'https' ? 'https:' : ''),
       ...options.limitRules(),
       ...options.passwordRules(),
+      ...(settings.hasFilters ? namingRules : []),
       ...options.loginRules(settings.hasFilters),
       // A further proxy in the task would drop the headers of the user that `Connection` names.
       `del-header connection if ${asksForUser}`,
@@ -144,6 +146,7 @@ export function questionRules({ hasFilters }: RuleSettings): string[] {
       ...routing(),
       `return status 503 unless { ${loginSlot} -m found }`,
       'set-var(txn.client) req.hdr_ip(x-real-ip)',
+      ...questionNamingRules,
       options.readOptions,
       `set-var(txn.target) ${loginSlot}`,
       ...beginAttempts,

@@ -1,7 +1,7 @@
 /** What the edge of a node should serve, and the proxy that serves it. */
 
 import type { TrafficCounts } from '#model/edge/traffic-counts';
-import type { RouteOptions, TableHold } from '#proto/gen/shoal';
+import type { OwnConnection, RouteOptions, TableHold } from '#proto/gen/shoal';
 
 export interface EdgeBackend {
   readonly taskId: string;
@@ -55,6 +55,8 @@ export interface EdgeDesired {
   readonly isLeaving: boolean;
   /** See `usersKeyOf`. Routes with passwords are closed while it is empty. */
   readonly usersKey: string;
+  /** Their requests pass the holds that wait for their service. */
+  readonly ownConnections: readonly OwnConnection[];
 }
 
 /** The requests of one backend of a route. */

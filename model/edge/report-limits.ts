@@ -4,3 +4,5 @@
 export const trafficEntriesMax = 500;
 /** A failure that concerns more routes than this concerns the whole node. */
 export const routeProblemsMax = 100;
+/** A program that starts has few connections. */
+export const ownConnectionsMax = 100;

@@ -853,11 +853,26 @@ export interface EdgeSettings {
   readonly isLeaving: boolean;
   /** Part of the salt of each `PasswordDigest`. */
   readonly usersKey: string;
+  /** Those of all nodes. */
+  readonly ownConnections: readonly OwnConnection[];
 }
 export declare const EdgeSettings: MessageType<EdgeSettings>;
 export declare function createEdgeSettings(init?: Partial<EdgeSettings>): EdgeSettings;
 export declare function readEdgeSettings(reader: Reader, end: number): EdgeSettings;
 export declare function writeEdgeSettings(message: EdgeSettings, writer: Writer): Writer;
+
+/** A connection to port 80 or 443 that a task has opened while a hold waits for its service. Its requests pass that hold. */
+export interface OwnConnection {
+  readonly serviceId: string;
+  /** The task's end. */
+  readonly port: number;
+  /** What the task has dialled. */
+  readonly address: string;
+}
+export declare const OwnConnection: MessageType<OwnConnection>;
+export declare function createOwnConnection(init?: Partial<OwnConnection>): OwnConnection;
+export declare function readOwnConnection(reader: Reader, end: number): OwnConnection;
+export declare function writeOwnConnection(message: OwnConnection, writer: Writer): Writer;
 
 export interface EdgeCertificate {
   readonly host: string;
@@ -883,11 +898,26 @@ export interface EdgeReport {
   readonly routeProblems: Readonly<Record<string, string>>;
   /** The ready tasks that have failed the node's own request. */
   readonly faults: readonly BackendFault[];
+  /** Those of the node's tasks. */
+  readonly ownConnections: readonly OwnConnection[];
+  /** The holds in the gateway table whose time is over. */
+  readonly expiredHolds: readonly HoldName[];
 }
 export declare const EdgeReport: MessageType<EdgeReport>;
 export declare function createEdgeReport(init?: Partial<EdgeReport>): EdgeReport;
 export declare function readEdgeReport(reader: Reader, end: number): EdgeReport;
 export declare function writeEdgeReport(message: EdgeReport, writer: Writer): Writer;
+
+export interface HoldName {
+  /** The service that has the routes. */
+  readonly serviceId: string;
+  /** See `TableHold`. */
+  readonly taskId: string;
+}
+export declare const HoldName: MessageType<HoldName>;
+export declare function createHoldName(init?: Partial<HoldName>): HoldName;
+export declare function readHoldName(reader: Reader, end: number): HoldName;
+export declare function writeHoldName(message: HoldName, writer: Writer): Writer;
 
 export interface BackendFault {
   readonly taskId: string;
@@ -1839,6 +1869,8 @@ export interface TableHold {
   /** The stopped task. A node counts the time from when it first sees this id, so neither a new leader nor the difference of clocks prolongs the hold. */
   readonly taskId: string;
   readonly waitMs: number;
+  /** The services that have no task. The requests of their own tasks do not wait. */
+  readonly awaitedIds: readonly string[];
 }
 export declare const TableHold: MessageType<TableHold>;
 export declare function createTableHold(init?: Partial<TableHold>): TableHold;

@@ -2503,13 +2503,14 @@ export function readEdgeUpdate(r, end) {
 export const EdgeUpdate = /* @__PURE__ */ messageType('shoal.v1.EdgeUpdate', createEdgeUpdate, writeEdgeUpdate, readEdgeUpdate);
 
 export function createEdgeSettings(init) {
-  return { isServing: false, trustedProxies: emptyList, isLeaving: false, usersKey: '', ...init };
+  return { isServing: false, trustedProxies: emptyList, isLeaving: false, usersKey: '', ownConnections: emptyList, ...init };
 }
 export function writeEdgeSettings(m, w) {
   if (m.isServing !== false) w.uint32(8).bool(m.isServing);
   if (m.trustedProxies !== emptyList) for (const v of m.trustedProxies) w.uint32(18).string(v);
   if (m.isLeaving !== false) w.uint32(24).bool(m.isLeaving);
   if (m.usersKey !== '') w.uint32(34).string(m.usersKey);
+  if (m.ownConnections !== emptyList) for (const v of m.ownConnections) writeOwnConnection(v, w.uint32(42).fork()).ldelim();
   return w;
 }
 export function readEdgeSettings(r, end) {
@@ -2533,6 +2534,10 @@ export function readEdgeSettings(r, end) {
         m.usersKey = r.string();
         break;
       }
+      case 5: {
+        m.ownConnections = withElement(m.ownConnections, readOwnConnection(r, readEnd(r)));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -2540,6 +2545,40 @@ export function readEdgeSettings(r, end) {
   return m;
 }
 export const EdgeSettings = /* @__PURE__ */ messageType('shoal.v1.EdgeSettings', createEdgeSettings, writeEdgeSettings, readEdgeSettings);
+
+export function createOwnConnection(init) {
+  return { serviceId: '', port: 0, address: '', ...init };
+}
+export function writeOwnConnection(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.port !== 0) w.uint32(16).uint32(m.port);
+  if (m.address !== '') w.uint32(26).string(m.address);
+  return w;
+}
+export function readOwnConnection(r, end) {
+  const m = createOwnConnection();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.port = r.uint32();
+        break;
+      }
+      case 3: {
+        m.address = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const OwnConnection = /* @__PURE__ */ messageType('shoal.v1.OwnConnection', createOwnConnection, writeOwnConnection, readOwnConnection);
 
 export function createEdgeCertificate(init) {
   return { host: '', chain: '', key: '', ...init };
@@ -2576,7 +2615,7 @@ export function readEdgeCertificate(r, end) {
 export const EdgeCertificate = /* @__PURE__ */ messageType('shoal.v1.EdgeCertificate', createEdgeCertificate, writeEdgeCertificate, readEdgeCertificate);
 
 export function createEdgeReport(init) {
-  return { appliedVersion: 0, problem: '', traffic: emptyList, isFailing: false, routeProblems: emptyMap, faults: emptyList, ...init };
+  return { appliedVersion: 0, problem: '', traffic: emptyList, isFailing: false, routeProblems: emptyMap, faults: emptyList, ownConnections: emptyList, expiredHolds: emptyList, ...init };
 }
 export function writeEdgeReport(m, w) {
   if (m.appliedVersion !== 0) writeUint64(w.uint32(8), m.appliedVersion);
@@ -2589,6 +2628,8 @@ export function writeEdgeReport(m, w) {
     w.ldelim();
   }
   if (m.faults !== emptyList) for (const v of m.faults) writeBackendFault(v, w.uint32(50).fork()).ldelim();
+  if (m.ownConnections !== emptyList) for (const v of m.ownConnections) writeOwnConnection(v, w.uint32(58).fork()).ldelim();
+  if (m.expiredHolds !== emptyList) for (const v of m.expiredHolds) writeHoldName(v, w.uint32(66).fork()).ldelim();
   return w;
 }
 export function readEdgeReport(r, end) {
@@ -2629,6 +2670,14 @@ export function readEdgeReport(r, end) {
         m.faults = withElement(m.faults, readBackendFault(r, readEnd(r)));
         break;
       }
+      case 7: {
+        m.ownConnections = withElement(m.ownConnections, readOwnConnection(r, readEnd(r)));
+        break;
+      }
+      case 8: {
+        m.expiredHolds = withElement(m.expiredHolds, readHoldName(r, readEnd(r)));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -2636,6 +2685,35 @@ export function readEdgeReport(r, end) {
   return m;
 }
 export const EdgeReport = /* @__PURE__ */ messageType('shoal.v1.EdgeReport', createEdgeReport, writeEdgeReport, readEdgeReport);
+
+export function createHoldName(init) {
+  return { serviceId: '', taskId: '', ...init };
+}
+export function writeHoldName(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.taskId !== '') w.uint32(18).string(m.taskId);
+  return w;
+}
+export function readHoldName(r, end) {
+  const m = createHoldName();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.taskId = r.string();
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const HoldName = /* @__PURE__ */ messageType('shoal.v1.HoldName', createHoldName, writeHoldName, readHoldName);
 
 export function createBackendFault(init) {
   return { taskId: '', port: 0, kind: 0, ...init };
@@ -5421,11 +5499,12 @@ export function readTableService(r, end) {
 export const TableService = /* @__PURE__ */ messageType('shoal.v1.TableService', createTableService, writeTableService, readTableService);
 
 export function createTableHold(init) {
-  return { taskId: '', waitMs: 0, ...init };
+  return { taskId: '', waitMs: 0, awaitedIds: emptyList, ...init };
 }
 export function writeTableHold(m, w) {
   if (m.taskId !== '') w.uint32(10).string(m.taskId);
   if (m.waitMs !== 0) w.uint32(16).uint32(m.waitMs);
+  if (m.awaitedIds !== emptyList) for (const v of m.awaitedIds) w.uint32(26).string(v);
   return w;
 }
 export function readTableHold(r, end) {
@@ -5439,6 +5518,10 @@ export function readTableHold(r, end) {
       }
       case 2: {
         m.waitMs = r.uint32();
+        break;
+      }
+      case 3: {
+        m.awaitedIds = withElement(m.awaitedIds, r.string());
         break;
       }
       default:

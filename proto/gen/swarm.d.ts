@@ -6247,11 +6247,26 @@ export interface RouteStatus {
   readonly isWaiting: boolean;
   /** The nodes that have not confirmed its newest protections, without their `problem`. */
   readonly laggingNodes: readonly EdgeNodeStatus[];
+  /** The last one that this leader has heard of. */
+  readonly expiredHold: ExpiredHold | undefined;
 }
 export declare const RouteStatus: MessageType<RouteStatus>;
 export declare function createRouteStatus(init?: Partial<RouteStatus>): RouteStatus;
 export declare function readRouteStatus(reader: Reader, end: number): RouteStatus;
 export declare function writeRouteStatus(message: RouteStatus, writer: Writer): Writer;
+
+/** The requests of a route stopped waiting for planned work, because it took too long. */
+export interface ExpiredHold {
+  /** The service that they have waited for. */
+  readonly serviceId: string;
+  readonly waitMs: number;
+  /** The time since then. */
+  readonly ageMs: number;
+}
+export declare const ExpiredHold: MessageType<ExpiredHold>;
+export declare function createExpiredHold(init?: Partial<ExpiredHold>): ExpiredHold;
+export declare function readExpiredHold(reader: Reader, end: number): ExpiredHold;
+export declare function writeExpiredHold(message: ExpiredHold, writer: Writer): Writer;
 
 export interface CertificateStatus {
   readonly issuer: HostCertificateIssuer;

@@ -17340,7 +17340,7 @@ export function readListRoutesResponse(r, end) {
 export const ListRoutesResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.ListRoutesResponse', createListRoutesResponse, writeListRoutesResponse, readListRoutesResponse);
 
 export function createRouteStatus(init) {
-  return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: emptyList, options: emptyList, isWaiting: false, laggingNodes: emptyList, ...init };
+  return { host: '', path: '', port: 0, serviceId: '', serviceName: '', stack: '', readyBackends: 0, desiredBackends: 0, certificate: undefined, error: '', traffic: emptyList, options: emptyList, isWaiting: false, laggingNodes: emptyList, expiredHold: undefined, ...init };
 }
 export function writeRouteStatus(m, w) {
   if (m.host !== '') w.uint32(10).string(m.host);
@@ -17357,6 +17357,7 @@ export function writeRouteStatus(m, w) {
   if (m.options !== emptyList) for (const v of m.options) w.uint32(98).string(v);
   if (m.isWaiting !== false) w.uint32(104).bool(m.isWaiting);
   if (m.laggingNodes !== emptyList) for (const v of m.laggingNodes) writeEdgeNodeStatus(v, w.uint32(114).fork()).ldelim();
+  if (m.expiredHold !== undefined) writeExpiredHold(m.expiredHold, w.uint32(122).fork()).ldelim();
   return w;
 }
 export function readRouteStatus(r, end) {
@@ -17420,6 +17421,10 @@ export function readRouteStatus(r, end) {
         m.laggingNodes = withElement(m.laggingNodes, readEdgeNodeStatus(r, readEnd(r)));
         break;
       }
+      case 15: {
+        m.expiredHold = readExpiredHold(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -17427,6 +17432,40 @@ export function readRouteStatus(r, end) {
   return m;
 }
 export const RouteStatus = /* @__PURE__ */ messageType('docker.swarmkit.v1.RouteStatus', createRouteStatus, writeRouteStatus, readRouteStatus);
+
+export function createExpiredHold(init) {
+  return { serviceId: '', waitMs: 0, ageMs: 0, ...init };
+}
+export function writeExpiredHold(m, w) {
+  if (m.serviceId !== '') w.uint32(10).string(m.serviceId);
+  if (m.waitMs !== 0) w.uint32(16).uint32(m.waitMs);
+  if (m.ageMs !== 0) writeUint64(w.uint32(24), m.ageMs);
+  return w;
+}
+export function readExpiredHold(r, end) {
+  const m = createExpiredHold();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.serviceId = r.string();
+        break;
+      }
+      case 2: {
+        m.waitMs = r.uint32();
+        break;
+      }
+      case 3: {
+        m.ageMs = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const ExpiredHold = /* @__PURE__ */ messageType('docker.swarmkit.v1.ExpiredHold', createExpiredHold, writeExpiredHold, readExpiredHold);
 
 export function createCertificateStatus(init) {
   return { issuer: 0, notAfter: undefined, source: '', ...init };

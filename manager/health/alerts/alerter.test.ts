@@ -72,6 +72,7 @@ class Swarm extends TestCluster {
     const { store, clock, random, network } = this;
     const edge = {
       statusOf: () => undefined,
+      expiredHoldOf: () => undefined,
       troubledServices: () => [],
       historyOf: () => [],
       lags: () => [],

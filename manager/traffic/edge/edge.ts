@@ -16,8 +16,15 @@ import { hasRoutes, isRoutedService, routesOf } from '#model/edge/routes';
 import { runsShoald } from '#model/levels/nodes';
 import { hostnameOf } from '#model/node/basics';
 import type { EdgeUpdate } from '#proto/gen/shoal';
-import { type Node, NodeStatusState, type Service, type Task } from '#proto/gen/swarm';
+import {
+  type ExpiredHold,
+  type Node,
+  NodeStatusState,
+  type Service,
+  type Task,
+} from '#proto/gen/swarm';
 import type { ChallengeBoard } from './challenges.ts';
+import { HoldReports } from './hold-reports.ts';
 import { idlePeriodMs, publishDeadlineMs, recentMs, reconnectMs, retryMs } from './limits.ts';
 import { type EdgeAgent, type NodeEdgeStatus, NodeLink } from './node-link.ts';
 import type { Lag } from './protections/keeper.ts';
@@ -26,7 +33,13 @@ import { servingNodes } from './readiness.ts';
 import type { Period } from './route-history.ts';
 import type { EdgeObservations } from './route-status.ts';
 import { TrafficTotals } from './traffic.ts';
-import { type EdgeState, servingStateOf, stateFor, updatesBetween } from './updates.ts';
+import {
+  type EdgeState,
+  servingStateOf,
+  stateFor,
+  updatesBetween,
+  withConnections,
+} from './updates.ts';
 
 export interface LeaderEdgeDeps extends LeaderLoopDeps, Pick<EdgeObservations, 'lags'> {
   /** Undefined while the node takes no calls. Call `nodeListens` when it begins to. */
@@ -43,6 +56,7 @@ export class LeaderEdge
 {
   readonly #deps: LeaderEdgeDeps;
   readonly #traffic: TrafficTotals;
+  readonly #holds: HoldReports;
   readonly #links = new Map<string, NodeLink>();
   /** By node id: when to call a node again whose call has broken, on the monotonic clock. */
   readonly #retries = new Map<string, number>();
@@ -66,6 +80,7 @@ export class LeaderEdge
     });
     this.#deps = deps;
     this.#traffic = new TrafficTotals(deps);
+    this.#holds = new HoldReports(deps);
     this.#startedAtMs = deps.clock.monotonic();
     this.#sweptAtMs = this.#startedAtMs;
   }
@@ -129,6 +144,10 @@ export class LeaderEdge
     return this.#traffic.historyOf(serviceId, route);
   }
 
+  expiredHoldOf(serviceId: string): ExpiredHold | undefined {
+    return this.#holds.expiredHoldOf(serviceId);
+  }
+
   /** A node that is down or has no HAProxy is not expected to report requests. */
   silentNodes(): readonly string[] {
     return this.#servingNodes()
@@ -152,12 +171,19 @@ export class LeaderEdge
     }
   }
 
+  #passConnections(): void {
+    this.#updates.clear();
+    this.#serving &&= withConnections(this.#serving, this.#holds.ownConnections);
+    this.wake();
+  }
+
   #round(): number {
     const { store, clock } = this.#deps;
     const { view } = store;
     const nowMs = clock.monotonic();
     if (this.#serving === undefined) this.#updates.clear();
-    const serving = this.#serving ?? servingStateOf(view);
+    const serving =
+      this.#serving ?? withConnections(servingStateOf(view), this.#holds.ownConnections);
     this.#serving = serving;
     // The dashboard's host may have a challenge in a swarm without routes.
     this.#isNeeded = serving.challenges.size > 0 || view.service.all().some(isRoutedService);
@@ -184,11 +210,12 @@ export class LeaderEdge
     const link = new NodeLink(state, {
       agent,
       updatesBetween: (sent, wanted) => this.#updatesBetween(sent, wanted),
-      onReport: ({ traffic }) => {
+      onReport: (report) => {
         const node = store.view.node.get(id);
         if (node !== undefined && servesRoutes(node, store.view.cluster.all()[0])) {
-          this.#traffic.add(store.view, id, traffic);
+          this.#traffic.add(store.view, id, report.traffic);
         }
+        if (this.#holds.add(store.view, id, report)) this.#passConnections();
         this.#tellWaiters();
       },
     });
@@ -197,6 +224,7 @@ export class LeaderEdge
     void link.ended.then((reason) => {
       log.debug('the call to the edge of a node has ended', { node: id, reason: explain(reason) });
       this.#links.delete(id);
+      if (this.#holds.forget(id)) this.#passConnections();
       this.#retries.set(id, retryAtMs);
       this.wake();
     });
@@ -211,6 +239,7 @@ export class LeaderEdge
     const { store, revisionOfTask } = this.#deps;
     const { view } = store;
     this.#sweptAtMs = nowMs;
+    this.#holds.sweep(view);
     this.#traffic.sweep((serviceId, route, revision) => {
       const service = view.service.get(serviceId);
       if (service === undefined) return false;

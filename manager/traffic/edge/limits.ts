@@ -11,6 +11,9 @@ export const publishDeadlineMs = 15_000;
 /** How long a new leader waits for nodes that count as ready, before it publishes without them. */
 export const reconnectMs = 5_000;
 
+/** The connections of awaited tasks that each node gets. */
+export const passedConnectionsMax = 1_000;
+
 /** The length of a problem's text. */
 export const problemLengthMax = 1_000;
 /** Nodes that one message names. */

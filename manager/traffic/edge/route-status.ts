@@ -18,6 +18,7 @@ import { settings } from '#model/settings/table';
 import type { BackendFault } from '#proto/gen/shoal';
 import {
   type EdgeNodeStatus,
+  type ExpiredHold,
   type ListRoutesResponse,
   type Node,
   RouteStatus,
@@ -41,6 +42,7 @@ export interface EdgeObservations extends Pick<TrafficSource, 'recentOf' | 'sile
   lags(): readonly Lag[];
   troubledServices(): readonly string[];
   historyOf(serviceId: string, route: string): readonly Period[];
+  expiredHoldOf(serviceId: string): ExpiredHold | undefined;
 }
 
 export interface RouteListInput {
@@ -197,6 +199,7 @@ function statusesOf(service: Service, input: RouteListInput, ofNodes: NodeProble
       error: problems.filter((problem) => problem !== '').join('; '),
       laggingNodes,
       isWaiting: waiting !== undefined,
+      expiredHold: isFallback(route) ? undefined : observed?.expiredHoldOf(service.id),
       traffic: recent === undefined ? [] : trafficOf(recent, key),
     };
   });

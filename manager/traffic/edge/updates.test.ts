@@ -23,6 +23,7 @@ const serving: fc.Arbitrary<EdgeState> = fc.record({
       trustedProxies: fc.subarray(['10.0.0.0/8']),
       isLeaving: fc.boolean(),
       usersKey: names,
+      ownConnections: fc.array(names.map((serviceId) => ({ serviceId, port: 1, address: '::1' }))),
     })
     .map((settings) => ({ ...settings })),
   certificates: fc
@@ -47,8 +48,13 @@ test('edge updates: any sequence of states → the node has each one, from small
         [...keys.certificates].map(([host, it]) => [host, { host, ...it }]),
       );
       const { isServing, trustedProxies, isLeaving, usersKey, challenges } = keys;
+      const { ownConnections } = keys;
       assert.deepEqual(
-        { settings: { isServing, trustedProxies, isLeaving, usersKey }, certificates, challenges },
+        {
+          settings: { isServing, trustedProxies, isLeaving, usersKey, ownConnections },
+          certificates,
+          challenges,
+        },
         { ...wanted },
       );
       assert.deepEqual(updatesBetween(wanted, wanted), []);

@@ -8,7 +8,12 @@ import { edgeSettingsOf, isLeavingEdge, servesRoutes } from '#model/edge/edge-se
 import { routedHosts } from '#model/edge/routes';
 import { usersKeyOf } from '#model/edge/users';
 import { isHostWaiting } from '#model/edge/waits';
-import { type EdgeCertificate, EdgeSettings, EdgeUpdate } from '#proto/gen/shoal';
+import {
+  type EdgeCertificate,
+  EdgeSettings,
+  EdgeUpdate,
+  type OwnConnection,
+} from '#proto/gen/shoal';
 import type { Cluster, Node } from '#proto/gen/swarm';
 import { updateBytesMax } from './limits.ts';
 
@@ -41,10 +46,17 @@ export function servingStateOf(view: ReadTx): EdgeState {
   }
   const { trustedProxies } = edgeSettingsOf(view.cluster.all()[0]);
   return {
-    settings: { isServing: true, trustedProxies, isLeaving: false, usersKey: usersKeyOf(view) },
+    settings: EdgeSettings.create({ isServing: true, trustedProxies, usersKey: usersKeyOf(view) }),
     certificates,
     challenges,
   };
+}
+
+export function withConnections(
+  state: EdgeState,
+  ownConnections: readonly OwnConnection[],
+): EdgeState {
+  return { ...state, settings: { ...state.settings, ownConnections } };
 }
 
 export function stateFor(node: Node, cluster: Cluster | undefined, serving: EdgeState): EdgeState {

@@ -5,6 +5,7 @@ import { settle } from '#lib/testing/fake-clock';
 import type { EdgeDesired } from '#machine/edge/types';
 import { noCounts } from '#model/edge/traffic-counts';
 import { BackendFaultKind, EndpointState } from '#proto/gen/shoal';
+import { Task } from '#proto/gen/swarm';
 import { EdgeWorld, host, keysPath } from './testing/edge-world.ts';
 
 const ready = { taskId: 't1', state: EndpointState.ENDPOINT_READY };
@@ -65,8 +66,34 @@ test('edge: a database holds the route → the running requests of its ready tas
   const world = await servingWorld(t);
   world.proxy.busy.add('t1');
   assert.deepEqual(world.report().busyTasks, []);
-  await world.setTasks([ready], { taskId: 'db', waitMs: 30_000 });
+  await world.setTasks([ready], { taskId: 'db', waitMs: 30_000, awaitedIds: ['db'] });
   assert.deepEqual(world.report().busyTasks, ['t1']);
+});
+
+/** Lines of /proc/net/tcp6: a listener, and connections to the ports 443 and 5432 of 192.0.2.1. */
+const sockets = [
+  `   0: ${'0'.repeat(32)}:1F90 ${'0'.repeat(32)}:0000 0A 0`,
+  `   1: ${'0'.repeat(32)}:9C40 0000000000000000FFFF0000010200C0:01BB 01 0`,
+  `   2: ${'0'.repeat(32)}:9C42 0000000000000000FFFF0000010200C0:1538 01 0`,
+].join('\n');
+
+test('edge: the awaited task connects to a site → the proxies know it until the hold runs out', async (t) => {
+  const world = await servingWorld(t);
+  const task = Task.create({ id: 'old', serviceId: 'db', nodeId: 'n1' });
+  await world.store.update((tx) => tx.create('task', task));
+  const passed = async (afterMs: number): Promise<unknown> => {
+    await world.clock.advanceAsync(afterMs);
+    return world.proxy.served?.ownConnections;
+  };
+  world.kernelFiles.set('/proc/7/net/tcp6', sockets);
+  assert.deepEqual(await passed(1_000), []);
+  await world.setTasks([ready], { taskId: 'old', waitMs: 30_000, awaitedIds: ['db'] });
+  assert.deepEqual(await passed(1_000), [{ serviceId: 'db', port: 40_000, address: '192.0.2.1' }]);
+  assert.equal(world.route().expiredHold, undefined);
+  assert.deepEqual(await passed(30_000), []);
+  await world.setTasks([ready]);
+  const { serviceId, waitMs, ageMs = 0 } = world.route().expiredHold ?? {};
+  assert.deepEqual([serviceId, waitMs, Math.round(ageMs / 1_000)], ['db', 30_000, 1]);
 });
 
 test('edge: a task leaves the table → its requests end, also after a failure or a restart', async (t) => {

@@ -48,6 +48,7 @@ export interface Call {
   readonly headers?: http.OutgoingHttpHeaders;
   readonly body?: string;
   readonly localAddress?: string;
+  readonly localPort?: number;
   /** The name in the TLS handshake. */
   readonly servername?: string;
   /** Only for plain requests. */
@@ -103,7 +104,8 @@ export class Edge {
   async call(target: string, call: Call = {}): Promise<Answer> {
     const { isPlain = false, agent, servername = 'any.test', ...rest } = call;
     const slash = target.indexOf('/');
-    const secure = (): tls.TLSSocket => this.#tls(servername, 'http/1.1', rest.localAddress);
+    const secure = (): tls.TLSSocket =>
+      this.#tls(servername, 'http/1.1', rest.localAddress, rest.localPort);
     const request = http.request({
       ...rest,
       maxHeaderSize,
@@ -189,9 +191,14 @@ export class Edge {
     return exchange;
   }
 
-  #tls(servername: string, protocol = 'http/1.1', localAddress = host): tls.TLSSocket {
+  #tls(
+    servername: string,
+    protocol = 'http/1.1',
+    localAddress = host,
+    localPort = 0,
+  ): tls.TLSSocket {
     const options = { servername, ALPNProtocols: [protocol], rejectUnauthorized: false };
-    const ends = { host: net.isIPv6(localAddress) ? localAddress : host, localAddress };
+    const ends = { host: net.isIPv6(localAddress) ? localAddress : host, localAddress, localPort };
     return tls.connect({ ...ends, port: this.ports.https, secureContext, ...options });
   }
 

@@ -16,10 +16,10 @@ import { parseAccessLine } from '#model/edge/access-line';
 import { RouteOptions } from '#proto/gen/shoal';
 import { long } from '../support/long.ts';
 import { waitFor } from '../support/wait.ts';
-import { type Answer, Edge, listen, startApp } from './edge-fixture.ts';
+import { type Answer, Edge, freePorts, listen, startApp } from './edge-fixture.ts';
 
 const options = { skip: process.getuid?.() === 0 ? false : 'needs root', timeout: 120_000 };
-const hold = { taskId: 'old', waitMs: 300_000 };
+const hold = { taskId: 'old', waitMs: 300_000, awaitedIds: ['db'] };
 
 function serving(backends: readonly EdgeBackend[], rest: Partial<EdgeRoute> = {}): EdgeDesired {
   return desiredOf([routeOf('a.test', backends, { allowsHttp: true, ...rest })]);
@@ -316,7 +316,7 @@ test(
 );
 
 test(
-  'hold: it expires without a daemon → 503, and a new daemon does not renew it',
+  'hold: it expires without a daemon → the ready task answers, and a new daemon does not renew it',
   options,
   async (t) => {
     const { backend, seen } = await startApp(t, 'app');
@@ -328,14 +328,14 @@ test(
     await edge.proxy.close();
     const upload = { method: 'PUT', body: 'x'.repeat(100_000) };
     const unread = edge.call2('a.test/', upload);
-    assert.deepEqual(refusalOf(await waiting), [503, '5']);
+    assert.equal((await waiting).headers['x-task'], 'app');
     assert.deepEqual(refusalOf(await unread), [503, '5']);
     assert.equal(await edge.who('a.test/', upload), 'app');
     assert.equal(await (await edge.webSocket(t, 'a.test'))('echo'), 'echo');
     await edge.restartDaemon();
     await edge.proxy.apply(serving([backend], { hold: short }));
     assert.equal(await edge.who('a.test/'), 'app');
-    assert.deepEqual(seen, ['PUT /', 'GET /']);
+    assert.deepEqual(seen, ['POST /', 'PUT /', 'GET /']);
     // Another length counts from the same start.
     await edge.proxy.apply(serving([backend], { hold: { ...short, waitMs: 2_999 } }));
     assert.equal(await edge.who('a.test/'), 'app');
@@ -343,6 +343,47 @@ test(
     assert.deepEqual(refusalOf(await edge.call('a.test/')), [503, '5']);
   },
 );
+
+test('hold: it expires while no task is ready → 503, which is no error', options, async (t) => {
+  const { backend, seen } = await startApp(t, 'old');
+  const edge = await Edge.open(t);
+  const draining = [{ ...backend, weight: 0 }];
+  await edge.proxy.apply(serving(draining));
+  await edge.proxy.apply(serving(draining, { hold: { ...hold, waitMs: 3_000 } }));
+  const answer = await edge.call('a.test/');
+  assert.deepEqual([...refusalOf(answer), seen], [503, '5', []]);
+  assert.deepEqual(await edge.proxy.takeTraffic(), []);
+});
+
+test('hold: the awaited task asks → only its requests pass, also a login', options, async (t) => {
+  const { backend, seen } = await startApp(t, 'app');
+  const edge = await Edge.open(t);
+  const login = RouteOptions.create({ authHost: 'a.test', authPath: '/check' });
+  const site = routeOf('site.test', [backend], { owner: 'site', options: login });
+  const routes = [...serving([backend], { hold }).routes, site];
+  await edge.proxy.apply(desiredOf(routes));
+  const callers = [
+    { path: 'a.test/own', serviceId: 'db', address: '127.0.0.1' },
+    { path: 'site.test/own', serviceId: 'db', address: '127.0.0.1' },
+    { path: 'a.test/translated', serviceId: 'db', address: '203.0.113.1' },
+    { path: 'a.test/other-service', serviceId: 'web', address: '127.0.0.1' },
+    { path: 'a.test/other-address', serviceId: 'db', address: '10.0.0.1' },
+  ];
+  const ports = await freePorts(callers.length);
+  const answers = callers.map(({ path }, at) => {
+    const isPlain = path.startsWith('a.test');
+    return edge.call(path, { isPlain, localPort: ports[at] ?? 0 });
+  });
+  await untilWaiting(edge, callers.length);
+  const ownConnections = callers.map((caller, at) => ({ ...caller, port: ports[at] ?? 0 }));
+  await edge.proxy.apply(desiredOf(routes, { ownConnections }));
+  const passed = await Promise.all(answers.slice(0, 3));
+  await untilWaiting(edge, 2);
+  assert.deepEqual(seen.toSorted(), ['GET /check', 'GET /own', 'GET /own', 'GET /translated']);
+  for (const { body } of passed) assert.doesNotMatch(body, /x-forwarded-connection/);
+  await edge.proxy.apply(serving([backend]));
+  await Promise.all(answers);
+});
 
 test(
   'hold: too many requests wait → further ones get 503, and other routes serve',

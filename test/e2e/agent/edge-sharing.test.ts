@@ -267,7 +267,9 @@ test('sharing: an update, a reload and a hold under load → no POST fails', opt
     await untilSharing(second);
     await apply([second.backend]);
     await untilSharing(second);
-    await apply([draining(second)], { hold: { taskId: 'two', waitMs: 300_000 } });
+    await apply([draining(second)], {
+      hold: { taskId: 'two', waitMs: 300_000, awaitedIds: ['db'] },
+    });
     await stop(second);
     await waitFor('waiting requests', 60_000, async () =>
       /conn_cur=\d{3}/.test(await edge.ask('show table holds')),

@@ -38,4 +38,15 @@ export function upstreamTests(): void {
     await shown('service inspect --pretty last', shape);
     await run('service update --force last');
   });
+
+  test('its new task asks the site at each node → these requests pass, and no other', async () => {
+    const urls = lab.hosts.map((node) => `https://${lab.address(node)}/1k`);
+    await run(`service update --env-add ASKS=${urls} --env-add ASKS_HOST=${host} last`);
+  });
+
+  test('its new task starts too slowly → the command says that the hold has run out', async () => {
+    await lab.mustShoal('m1', 'service update --route-wait 1s front');
+    const { stderr } = await lab.shoal('m1', 'service', 'update', '--env-rm', 'ASKS', 'last');
+    assert.match(stderr, /WARNING: requests to chain.internal stopped waiting after 1s/);
+  });
 }

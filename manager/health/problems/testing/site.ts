@@ -39,6 +39,7 @@ class Site extends TestCluster {
   readonly seen = new Set<string>();
   readonly edge: EdgeObservations = {
     recentOf: (id) => this.traffic.recentOf(id),
+    expiredHoldOf: () => undefined,
     troubledServices: () => this.traffic.troubledServices(),
     historyOf: (id, route) => this.traffic.historyOf(id, route),
     lags: () => this.lags,

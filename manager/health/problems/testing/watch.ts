@@ -32,6 +32,7 @@ export function watch(
   const [voters, begun]: [Voter[], string[]] = [[], []];
   const edge = {
     statusOf: () => undefined,
+    expiredHoldOf: () => undefined,
     troubledServices: () => [],
     historyOf: () => [],
     lags: () => [],

@@ -205,6 +205,7 @@ test('holds: a node hands its primary over → only that task stops, and request
   assert.deepEqual(holdOf(site.store.view, site.service('web')), {
     taskId: primary,
     waitMs: 30_000,
+    awaitedIds: ['db'],
   });
   await elect(must(on('n2')[0], 'a task runs'));
   assert.equal(site.isHeld('web'), false);

@@ -12,7 +12,8 @@ import type { TableHold } from '#proto/gen/shoal';
 import type { Service, Task } from '#proto/gen/swarm';
 import { plannedStopsOf } from './planned-stops.ts';
 
-function waitMsOf(service: Service): number {
+/** How long the requests of the service's routes wait at most. */
+export function waitMsOf(service: Service): number {
   if (!isRoutedService(service)) return 0;
   return Math.round(readStored(service.spec?.annotations?.labels, settings.routeWait));
 }
@@ -70,9 +71,11 @@ export function holdOf(
   const waitMs = waitMsOf(service);
   if (waitMs === 0) return undefined;
   const used = databasesIn(view).filter((database) => uses(service, database));
-  const [taskId] = [service, ...used].flatMap(
-    (one) =>
-      plannedStopsOf(view, one)[0]?.id ?? (one === service ? undefined : lingering?.(one)) ?? [],
-  );
-  return taskId === undefined ? undefined : { taskId, waitMs };
+  const stops = [service, ...used].flatMap((one) => {
+    const taskId =
+      plannedStopsOf(view, one)[0]?.id ?? (one === service ? undefined : lingering?.(one));
+    return taskId === undefined ? [] : { taskId, serviceId: one.id };
+  });
+  const awaitedIds = stops.map(({ serviceId }) => serviceId);
+  return stops[0] && { taskId: stops[0].taskId, waitMs, awaitedIds };
 }

@@ -4,6 +4,7 @@ import { rfc3339 } from '#model/base/time';
 import {
   type CertificateStatus,
   type EdgeNodeStatus,
+  type ExpiredHold,
   HostCertificateIssuer as Issuer,
   type RouteStatus,
   type RouteTraffic,
@@ -45,6 +46,10 @@ function nodeJson({ nodeId, hostname, problem, isDown }: EdgeNodeStatus) {
   };
 }
 
+function holdJson({ serviceId, waitMs, ageMs }: ExpiredHold) {
+  return { ServiceID: serviceId, WaitMs: waitMs, AgeMs: ageMs };
+}
+
 function routeJson(route: RouteStatus) {
   return {
     /** `*:80` and `*:443` stand for the fallback, which gets all hosts without a route. */
@@ -65,6 +70,8 @@ function routeJson(route: RouteStatus) {
     ...(route.isWaiting && { Waiting: true }),
     // The nodes that have not confirmed its newest protections.
     ...(route.laggingNodes.length > 0 && { LaggingNodes: route.laggingNodes.map(nodeJson) }),
+    // The last time that its requests stopped waiting for a service, because that took too long.
+    ...ifSet('ExpiredHold', route.expiredHold && holdJson(route.expiredHold)),
     /** The requests of the last minute, by revision. */
     Traffic: route.traffic.map(trafficJson),
   };

@@ -58,6 +58,8 @@ export class EdgeWorld {
     { role: 'manager', nodeId: 'm1', organization: '', address: '' },
     this.clock,
   );
+  /** By path. All containers have the pid 7. */
+  readonly kernelFiles = new Map<string, string>();
   readonly leader = new LeaderEdge({
     store: this.store,
     clock: this.clock,
@@ -100,6 +102,8 @@ export class EdgeWorld {
         disk: this.memory.mount(),
         sealing: { seal: flip, open: flip },
         isLeader: () => this.isConnected,
+        runtime: { containers: { inspect: async () => ({ pid: 7 }) } },
+        readKernelFile: (path) => this.kernelFiles.get(path) ?? '',
         tables: {
           tables: () => (this.table === undefined ? [] : [this.table]),
           onChange: (listener) => onChange(() => listener([])),
@@ -111,15 +115,18 @@ export class EdgeWorld {
       },
     );
     await this.node.load();
-    this.node.start({
-      onChange,
-      silentNodes: this.silentNodes,
-      takenPorts: this.takenPorts,
-      pathTo: () => ({ address: '172.18.0.2', source: '' }),
-      get table(): NetworkTable | undefined {
-        return world.table;
+    this.node.start(
+      {
+        onChange,
+        silentNodes: this.silentNodes,
+        takenPorts: this.takenPorts,
+        pathTo: () => ({ address: '172.18.0.2', source: '' }),
+        get table(): NetworkTable | undefined {
+          return world.table;
+        },
       },
-    });
+      () => this.store.view.task.all().map((task) => ({ task })),
+    );
     await settle();
   }
 

@@ -16,6 +16,7 @@ import { NotYet, until, untilClear } from '#services/shared/client/wait';
 import type { DeployContext } from '../context.ts';
 import { Dependencies } from './dependencies.ts';
 import { patient } from './elections.ts';
+import { ExpiredHolds } from './expired-holds.ts';
 import { Inquiry } from './inquiry.ts';
 import { liveLineOf } from './live-lines.ts';
 import { Observer } from './observe.ts';
@@ -80,6 +81,7 @@ class Wait {
   readonly #isPatient: boolean;
   readonly #watched: readonly Watched[];
   readonly #dependencies: Dependencies;
+  readonly #holds: ExpiredHolds;
   readonly #over = new AbortController();
 
   constructor(context: DeployContext, targets: readonly Target[], flags: WaitFlags) {
@@ -89,6 +91,7 @@ class Wait {
     const isPatient = flags.waitTimeout !== undefined;
     this.#isPatient = isPatient;
     this.#dependencies = new Dependencies(isPatient);
+    this.#holds = new ExpiredHolds(context);
     const { signal } = this.#over;
     setMaxListeners(0, signal);
     const [requests, streams] = [new Limiter(connectionsMax), new Limiter(connectionsMax)];
@@ -140,6 +143,9 @@ class Wait {
       this.#over.abort();
       this.#live?.keep();
       for (const { printer } of this.#watched) printer.leave();
+      for (const [id, text] of interrupted.aborted ? [] : await this.#holds.warnings()) {
+        this.#watched.find(({ target }) => target.id === id)?.printer.note(warningLine(text));
+      }
     }
   }
 
@@ -159,6 +165,7 @@ class Wait {
       });
       watched.hasReplaced =
         !watched.target.isUnchanged && seen.service.UpdateStatus?.CompletedAt !== undefined;
+      if (!watched.target.isUnchanged) this.#holds.notice(seen.service);
       const { inquiry, printer } = watched;
       inquiry.notice(seen, verdict.kind === 'done', nowMs);
       if (verdict.kind === 'waiting') printer.progress(verdict.line);

@@ -1,10 +1,12 @@
 // An application that makes updates hard: it listens late, and exits at once on SIGTERM.
 // Port 8080 speaks HTTP/1.1 and echoes on WebSockets; port 9090 answers like a gRPC server.
 // With TLS_PEM, port 8443 speaks HTTPS. With NEXT, it asks that service before each answer.
+// With ASKS, it first fetches these URLs as ASKS_HOST, and exits unless they are answered.
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import { createServer, get } from 'node:http';
 import { createServer as createHttp2Server } from 'node:http2';
-import { createServer as createHttpsServer } from 'node:https';
+import { createServer as createHttpsServer, get as getByHttps } from 'node:https';
 import { hostname } from 'node:os';
 
 const { VERSION = '1', LISTEN_AFTER_MS = '0', FAIL_EVERY = '0', HANG_EVERY = '0' } = process.env;
@@ -51,6 +53,11 @@ const grpc = createHttp2Server().on('stream', (stream) => {
 });
 
 process.on('SIGTERM', () => process.exit(0));
+for (const url of process.env.ASKS?.split(',') ?? []) {
+  const options = { headers: { host: process.env.ASKS_HOST }, rejectUnauthorized: false };
+  const [answer] = await once(getByHttps(url, options), 'response');
+  if (answer.resume().statusCode !== 200) process.exit(1);
+}
 setTimeout(() => {
   server.listen(8080);
   // As Next.js does.
