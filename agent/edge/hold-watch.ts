@@ -89,7 +89,9 @@ export class HoldWatch extends ReconcileLoop {
     const { tasks, runtime, readKernelFile } = this.#deps;
     const found: OwnConnection[] = [];
     for (const { task } of tasks().filter((one) => serviceIds.has(one.task.serviceId))) {
-      const container = await runtime.containers.inspect(containerIdOf(task.id)).catch(() => undefined);
+      const container = await runtime.containers
+        .inspect(containerIdOf(task.id))
+        .catch(() => undefined);
       if (!container?.pid) continue;
       const tables = ['tcp', 'tcp6'].map((name) =>
         readKernelFile(`/proc/${container.pid}/net/${name}`),

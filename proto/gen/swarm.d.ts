@@ -709,7 +709,7 @@ export interface Problem {
   readonly serviceId: string;
   /** The stack of that service. */
   readonly stack: string;
-  /** When the leader first saw it. Absent for advice. */
+  /** When the leader first saw it, or saw another fault take its place. Absent for advice. */
   readonly since: Timestamp | undefined;
   /** One line. It may quote the output of programs. */
   readonly cause: string;
@@ -724,6 +724,8 @@ export interface Problem {
   readonly isCalm: boolean;
   /** Its stack is a copy, so it causes no alert. */
   readonly isOfCopy: boolean;
+  /** When `is_calm` was set. */
+  readonly calmSince: Timestamp | undefined;
 }
 export declare const Problem: MessageType<Problem>;
 export declare function createProblem(init?: Partial<Problem>): Problem;

@@ -938,7 +938,7 @@ export function readMuteAlertsResponse(r, end) {
 export const MuteAlertsResponse = /* @__PURE__ */ messageType('docker.swarmkit.v1.MuteAlertsResponse', createMuteAlertsResponse, writeMuteAlertsResponse, readMuteAlertsResponse);
 
 export function createProblem(init) {
-  return { id: '', kind: '', severity: 0, objectType: '', objectName: '', nodeId: '', serviceId: '', stack: '', since: undefined, cause: '', remedy: '', command: '', rootId: '', calmMs: 0, isCalm: false, isOfCopy: false, ...init };
+  return { id: '', kind: '', severity: 0, objectType: '', objectName: '', nodeId: '', serviceId: '', stack: '', since: undefined, cause: '', remedy: '', command: '', rootId: '', calmMs: 0, isCalm: false, isOfCopy: false, calmSince: undefined, ...init };
 }
 export function writeProblem(m, w) {
   if (m.id !== '') w.uint32(10).string(m.id);
@@ -957,6 +957,7 @@ export function writeProblem(m, w) {
   if (m.calmMs !== 0) w.uint32(112).uint32(m.calmMs);
   if (m.isCalm !== false) w.uint32(120).bool(m.isCalm);
   if (m.isOfCopy !== false) w.uint32(128).bool(m.isOfCopy);
+  if (m.calmSince !== undefined) writeTimestamp(m.calmSince, w.uint32(138).fork()).ldelim();
   return w;
 }
 export function readProblem(r, end) {
@@ -1026,6 +1027,10 @@ export function readProblem(r, end) {
       }
       case 16: {
         m.isOfCopy = r.bool();
+        break;
+      }
+      case 17: {
+        m.calmSince = readTimestamp(r, readEnd(r));
         break;
       }
       default:

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { must } from '#lib/assert';
 import { msOfTimestamp, timestampOfMs } from '#model/base/time';
 import { sortedProblems } from '#model/problems/open';
 import {
@@ -21,6 +22,7 @@ import {
   recoverMs,
   remindMs,
 } from './decide.ts';
+import { wordingOf } from './text.ts';
 
 function problem(id: string, rootId = '', more: Partial<Problem> = {}): Problem {
   return Problem.create({ id, rootId, stack: id, severity: ProblemSeverity.WARNING, ...more });
@@ -73,6 +75,20 @@ class Leader {
       );
   }
 }
+
+test('alerts: a critical fault pauses and returns → one alert, whose end says when it last showed', () => {
+  const leader = new Leader();
+  const failing = [problem('a', '', { severity: ProblemSeverity.CRITICAL })];
+  const calm = (): Problem[] => [
+    problem('a', '', { isCalm: true, calmSince: timestampOfMs(leader.nowMs) }),
+  ];
+  const messages = [failing, calm(), failing].flatMap((open) => leader.run(60_000, open));
+  messages.push(...leader.run(600_000, calm()), ...leader.run(60_000, []));
+  assert.deepEqual(messages, ['+a', '-a']);
+  const end = must(leader.delivered.at(-1), 'it was sent');
+  const { lines } = wordingOf(end, { swarmId: '', manager: '' });
+  assert.match(lines.join(), /^ENDED 10 minutes ago, after 3 minutes: /);
+});
 
 test('alerts: a follower → silent with its root; announced by itself if it outlasts the root', () => {
   const leader = new Leader();

@@ -3,6 +3,7 @@
  * announced, so a new leader goes on where the last one stopped.
  */
 
+import { deepEqual } from '#model/base/equal';
 import { msOfTimestamp, timestampOfMs } from '#model/base/time';
 import { isOfKind } from '#model/problems/open';
 import {
@@ -178,20 +179,27 @@ function withMessage(facts: Facts, news: News, isReminder: boolean, id: string):
   };
 }
 
-/** Forgets what is no longer critical, so that it is news when it returns. An end may still wait. */
-function pruned({ open, ledger }: Facts): AlertLedger {
+/**
+ * Forgets what is no longer critical, so that it is news when it returns, unless it only pauses. An end
+ * may still wait. Also notes when a fault has last shown, for the message about its end.
+ */
+function refreshed({ open, ledger }: Facts): AlertLedger {
   const byId = new Map([...ledger.announced, ...open].map((problem) => [problem.id, problem]));
-  const critical = ledger.critical.filter(
-    (id) => byId.get(id)?.severity === ProblemSeverity.CRITICAL,
-  );
-  return ledger.pending || critical.length === ledger.critical.length
-    ? ledger
-    : { ...ledger, critical };
+  const critical = ledger.critical.filter((id) => {
+    const problem = byId.get(id);
+    return problem !== undefined && (isCritical(problem) || problem.isCalm);
+  });
+  const announced = ledger.announced.map((one) => ({
+    ...one,
+    calmSince: byId.get(one.id)?.calmSince,
+  }));
+  const next = { ...ledger, critical, announced };
+  return ledger.pending || deepEqual(next, ledger) ? ledger : next;
 }
 
 /** `before` is undefined in the first round of a leader. */
 export function decide(given: Facts, before: Memory | undefined, newId: () => string): Decision {
-  const facts = { ...given, ledger: pruned(given) };
+  const facts = { ...given, ledger: refreshed(given) };
   const { open, ledger, nowMs, monotonicMs: atMs } = facts;
   const news = newsOf(facts);
   const waits = waitsFor(news, before, atMs);

@@ -81,10 +81,18 @@ function titleOf({ begun, lasting, ended }: AlertMessage): string {
   return `${label}: ${problems.length > 1 ? `${counted(problems.length, 'problem')}, such as ` : ''}${problemText(first)}`;
 }
 
+function timeBetween(from: Problem['since'], to: Problem['since']): string {
+  return humanDuration(msOfTimestamp(to) - msOfTimestamp(from)).toLowerCase();
+}
+
 export function wordingOf(message: AlertMessage, { swarmId, manager }: Sender): Wording {
   const { begun, ended, lasting, open, isTest } = message;
-  const age = ({ since }: Problem): string =>
-    humanDuration(msOfTimestamp(message.createdAt) - msOfTimestamp(since)).toLowerCase();
+  const age = ({ since }: Problem): string => timeBetween(since, message.createdAt);
+  // A fault that comes and goes is known to be over only long after it has last shown.
+  const ending = ({ since, calmSince }: Problem): string =>
+    calmSince === undefined
+      ? `after ${timeBetween(since, message.createdAt)}`
+      : `${timeBetween(calmSince, message.createdAt)} ago, after ${timeBetween(since, calmSince)}`;
   const title = titleOf(message);
   const lines = [
     ...(isTest ? [title] : []),
@@ -93,7 +101,7 @@ export function wordingOf(message: AlertMessage, { swarmId, manager }: Sender): 
       `STILL ${labelOf([one])} after ${age(one)}: ${problemText(one)}`,
       ...helpLines(one),
     ]),
-    ...ended.map((one) => `ENDED after ${age(one)}: ${problemText(one)}`),
+    ...ended.map((one) => `ENDED ${ending(one)}: ${problemText(one)}`),
   ];
   const state = open === 0 ? 'no problems' : counted(open, 'problem');
   return {

@@ -4,7 +4,7 @@ import { msOfTimestamp } from '#model/base/time';
 import { problemRecords } from '#model/problems/open';
 import { type Problem, ProblemSeverity } from '#proto/gen/swarm';
 import { minuteMs, type Symptom } from './symptom.ts';
-import { isYoung } from './track.ts';
+import { isLater, isYoung } from './track.ts';
 
 /** The effects of a fault are listed within this time. */
 const effectsMs = 5 * minuteMs;
@@ -18,6 +18,8 @@ function mayExplain(view: ReadTx, fault: Problem, effect: Problem, nowMs: number
   const listed = problemRecords.get(view, fault.id);
   // If the effect comes and goes, its cause must not begin and end each time.
   if (listed === undefined) return effect.calmMs === 0;
+  const since = effect.since ?? problemRecords.get(view, effect.id)?.since;
+  if (since && isLater(listed, { ...effect, since })) return false;
   if (nowMs - msOfTimestamp(listed.since) < effectsMs) return true;
   // The tasks of a lost node have been replaced by now.
   if (fault.kind === 'node-down' && fault.calmMs === 0) return false;
@@ -50,7 +52,7 @@ export function withFaultsAsRoots(
     // The tasks may have left the faulty node since.
     if (former !== undefined && lasting.has(former.id)) return former;
     // A fault does not explain what began long before it.
-    const isOld = listed?.calmMs === 0 && !isYoung(listed, nowMs);
+    const isOld = listed?.calmMs === 0 && !isYoung(problem.since ? problem : listed, nowMs);
     if (isOld && (former !== undefined || listed.rootId === '')) return former;
     const found = suspects
       .flatMap((id) => faults.get(id) ?? [])

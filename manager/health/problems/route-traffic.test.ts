@@ -75,7 +75,7 @@ for (const [burst, cycle] of [
     await site.serve(10, good);
     assert.deepEqual(
       [site.list, site.problems[0]?.since],
-      [['critical route-errors'], first?.since],
+      [['warning route-errors'], first?.since],
     );
     await site.serve(cycle + 60, good);
     assert.deepEqual(site.list, []);
@@ -100,7 +100,7 @@ test('route problems: no requests, a new leader, or a node that does not report 
 test('route problems: requests fail after a completed update → the advice is its rollback', async (t) => {
   const site = await started(t);
   await site.updateService('web', { image: 'next' });
-  await site.serve(60, good);
+  await site.serve(20, good);
   await site.serve(90, bad);
   assert.equal(site.problems[0]?.command, 'shoal service rollback web');
   await site.store.update((tx) => {
@@ -120,7 +120,7 @@ test('route problems: a node is lost after an update → the advice is no rollba
   const site = await started(t);
   await site.addNodes('n2');
   await site.updateService('web', { image: 'next' });
-  await site.serve(60, good);
+  await site.serve(20, good);
   await changeNode(site.store, 'n2', {
     status: NodeStatus.create({ state: NodeStatusState.DOWN }),
   });

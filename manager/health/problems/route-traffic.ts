@@ -37,10 +37,11 @@ const failures = [
 
 type Failure = (typeof failures)[number];
 
-export type TrafficVerdict = Pick<
-  Verdict,
-  'kind' | 'cause' | 'patienceMs' | 'deadlineMs' | 'calmMs'
->;
+export interface TrafficVerdict
+  extends Pick<Verdict, 'kind' | 'cause' | 'patienceMs' | 'deadlineMs' | 'calmMs'> {
+  /** The age of the first of these failures. */
+  readonly beganMs: number;
+}
 
 /** Periods and bursts are newest first. */
 interface Burst {
@@ -110,6 +111,7 @@ function judgeLasting(
   return [
     {
       kind: failure.kind,
+      beganMs,
       cause: `${Math.ceil(100 * share)}% of the requests ${failure.text}`,
       // Endless patience keeps the time at which the failure began.
       patienceMs: hasLasted ? 0 : Number.POSITIVE_INFINITY,
@@ -118,8 +120,15 @@ function judgeLasting(
   ];
 }
 
+/** Time without requests does not count. */
+function isOutage({ badPeriods }: Burst): boolean {
+  return badPeriods * bucketMs >= outageMs;
+}
+
 function judgeBursts(all: readonly Period[], failure: Failure, windowMs: number): TrafficVerdict[] {
-  const periods = within(all, windowMs);
+  // An outage is a fault of its own, and its end is not a pause.
+  const outage = burstsOf(all, failure, 1).find(isOutage);
+  const periods = within(all, Math.min(windowMs, (outage?.endedMs ?? Infinity) - bucketMs));
   // Pauses of about two periods would otherwise join some bursts, and leave too few.
   const bursts = burstsOf(periods, failure, 1);
   const [newest] = bursts;
@@ -128,12 +137,13 @@ function judgeBursts(all: readonly Period[], failure: Failure, windowMs: number)
   const [, ...lesser] = bursts.map(({ failed }) => failed).sort((a, b) => b - a);
   const failed = lesser.reduce((total, count) => total + count);
   if (failed < failuresMin || failed <= errorShareMax * sumOf(periods, 'ended')) return [];
-  const share = shareOf(within(periods, bursts.at(-1)?.beganMs ?? 0), failure);
+  const { beganMs } = bursts.at(-1) ?? newest;
+  const share = shareOf(within(periods, beganMs), failure);
   const pauses = bursts.slice(1).map(({ endedMs }, at) => endedMs - (bursts[at]?.beganMs ?? 0));
   const calmMs = calmMsAfter(pauses);
   if (share <= failure.shareMax || newest.endedMs >= calmMs) return [];
   const cause = `in ${bursts.length} bursts, ${Math.ceil(100 * share)}% of the requests ${failure.text}`;
-  return [{ kind: failure.kind, cause, calmMs }];
+  return [{ kind: failure.kind, cause, calmMs, beganMs }];
 }
 
 /** The failure that goes on now. What is older than `upMs` has an excuse, until its deadline. */

@@ -4,10 +4,9 @@
  */
 
 import { type Hint, hint } from '#manager/health/explain/finding';
-import { isOfLastDeployment } from '#manager/state/history/deployments';
 import type { ReadTx } from '#manager/state/store/types';
 import { closureOf } from '#manager/traffic/edge/closed-routes';
-import { bucketMs } from '#manager/traffic/edge/limits';
+import { bucketMs, historyMs } from '#manager/traffic/edge/limits';
 import { isReady } from '#manager/traffic/edge/readiness';
 import type { Period } from '#manager/traffic/edge/route-history';
 import {
@@ -18,7 +17,7 @@ import {
   type TaskFault,
 } from '#manager/traffic/edge/route-status';
 import { whyRouteWaits } from '#manager/traffic/edge/wait-reasons';
-import { msOfTimestamp } from '#model/base/time';
+import { msOfTimestamp, timestampOfMs } from '#model/base/time';
 import { routeTitle } from '#model/edge/route-titles';
 import {
   isRoutedService,
@@ -32,12 +31,7 @@ import { isOfKind, problemRecords } from '#model/problems/open';
 import { isStandby } from '#model/release/release';
 import { isScaledToZero } from '#model/scaling/replicas';
 import { BackendFaultKind } from '#proto/gen/shoal';
-import {
-  type Problem,
-  ProblemSeverity,
-  type Service,
-  UpdateStatusUpdateState,
-} from '#proto/gen/swarm';
+import { type Problem, ProblemSeverity, type Service } from '#proto/gen/swarm';
 import {
   judgeCertificate,
   judgeDashboard,
@@ -48,9 +42,7 @@ import {
   seeRoutes,
   unreachablePatienceMs,
 } from './edge.ts';
-import { isAway } from './nodes.ts';
 import { hasRecovered, lastFailureMs, lastingFailure, returningFailure } from './route-traffic.ts';
-import { undoHint } from './services.ts';
 import { type StackState, stackStates } from './stacks.ts';
 import {
   ids,
@@ -64,6 +56,7 @@ import {
   type Verdict,
 } from './symptom.ts';
 import { isInherited } from './track.ts';
+import { isAwaited, suspectedUpdate } from './updates.ts';
 
 const { WARNING, CRITICAL } = ProblemSeverity;
 
@@ -71,8 +64,8 @@ const { WARNING, CRITICAL } = ProblemSeverity;
 const faultPatienceMs = 9_000;
 /** A new daemon needs this long to suspect and probe its tasks again. */
 const probeAgainMs = 15_000;
-/** Long enough for a person on call to read the alert and ask for the status. */
-const recentUpdateMs = 15 * minuteMs;
+/** Failures that are this far apart are different outages. */
+const pauseMs = 30_000;
 
 /** What is read once in a round. */
 interface Round extends RouteFacts {
@@ -80,6 +73,12 @@ interface Round extends RouteFacts {
   readonly faults: ReadonlyMap<string, readonly TaskFault[]>;
   readonly rivals: ReturnType<typeof routingOf>['rivals'];
   stateOf(service: Service): StackState;
+}
+
+/** What is known of one route. */
+interface Past {
+  readonly periods: readonly Period[];
+  readonly listed: Problem | undefined;
 }
 
 function faultVerdict(
@@ -131,26 +130,32 @@ function closedVerdict(
   return { kind: 'route-closed', severity: CRITICAL, cause, hints: [hint(...help)], ...excuse };
 }
 
-/**
- * A change that is under way or has just ended is the likeliest cause of failures since then, unless
- * a node is lost. Failures that end with an update come from its stops, and are reported late.
- */
-function failureHint({ view, nowMs }: Round, service: Service, periods: readonly Period[]): Hint {
-  const { objectName: name, stack = '' } = ofService(service);
-  const { state, completedAt } = service.updateStatus ?? {};
-  const ageMs = nowMs - msOfTimestamp(completedAt);
-  if (
-    state === UpdateStatusUpdateState.COMPLETED &&
-    ageMs < recentUpdateMs &&
-    lastFailureMs(periods, true) <= ageMs - bucketMs &&
-    !view.node.all().some(isAway)
-  ) {
-    const text = 'It was updated recently. Read its logs, and if the update is the cause, undo it';
-    return isOfLastDeployment(view, service)
-      ? hint(text, 'stack', 'rollback', stack)
-      : hint(text, 'service', 'rollback', name);
-  }
-  return undoHint(service) ?? hint('Read its output', 'service', 'logs', '--tail', '20', name);
+/** `beganMs` is the age of the first failure that is known; undefined if the history has none. */
+function failureHint(
+  round: Round,
+  service: Service,
+  { periods, listed }: Past,
+  beganMs: number | undefined,
+): Hint {
+  const logs = hint(
+    'Read its output',
+    'service',
+    'logs',
+    '--tail',
+    '20',
+    ofService(service).objectName,
+  );
+  const hasOtherCause = listed?.rootId && listed.rootId !== ids.tasks(service.id);
+  if (beganMs === undefined || hasOtherCause) return logs;
+  // The failures may be older than the history.
+  const isCut = listed !== undefined && periods.every(({ ageMs }) => ageMs <= beganMs);
+  const listedMs = isCut ? round.nowMs - msOfTimestamp(listed.since) : 0;
+  const failures = {
+    beganMs: Math.max(beganMs, listedMs),
+    lastMs: lastFailureMs(periods, true),
+    periods,
+  };
+  return suspectedUpdate(round, service, failures) ?? logs;
 }
 
 /** A user has asked for this, so it is a problem only while requests keep coming. */
@@ -167,7 +172,7 @@ function verdictOn(
   round: Round,
   service: Service,
   route: ServiceRoute,
-  periods: readonly Period[],
+  past: Past,
 ): Verdict | undefined {
   const { view, failing } = round;
   const { key } = route;
@@ -183,8 +188,9 @@ function verdictOn(
     .filter((task) => isReady(view, task) && !isStandby(service, task))
     .filter((task) => portFor(task, key) !== undefined);
   const { absent, nodeIds, upMs } = round.stateOf(service);
-  const traffic = lastingFailure(periods, upMs);
+  const traffic = lastingFailure(past.periods, upMs);
   if (ready.length === 0) {
+    if (traffic === undefined && isAwaited(view, service, round.nowMs)) return undefined;
     // A sound service has no task for a route that an update is adding.
     const patienceMs = failing.has(ownId) ? undefined : Number.POSITIVE_INFINITY;
     const cause = `no task of ${name} is ready`;
@@ -198,7 +204,7 @@ function verdictOn(
   const ofTraffic = traffic && {
     ...traffic,
     severity: CRITICAL,
-    hints: [failureHint(round, service, periods)],
+    hints: [failureHint(round, service, past, traffic.beganMs)],
     rootId,
     suspects: nodeIds,
   };
@@ -214,12 +220,8 @@ function verdictOn(
  * Failures in bursts are one problem, which ends after its calm. Only a listed problem counts as its
  * root, so that the cause of each burst does not begin and end with that burst.
  */
-function burstsVerdict(
-  round: Round,
-  service: Service,
-  periods: readonly Period[],
-  listed: Problem | undefined,
-): Verdict | undefined {
+function burstsVerdict(round: Round, service: Service, past: Past): Verdict | undefined {
+  const { periods, listed } = past;
   const found = returningFailure(periods);
   const calmMs = Math.max(found?.calmMs ?? 0, listed?.calmMs ?? 0);
   // A new leader has seen too few bursts to tell them from stray failures.
@@ -231,16 +233,17 @@ function burstsVerdict(
     (id) => round.failing.has(id) && problemRecords.get(round.view, id) !== undefined,
   );
   const now = lastingFailure(periods, Number.POSITIVE_INFINITY);
-  const { kind = 'route-errors', cause = 'requests have failed in bursts' } =
-    now?.patienceMs === 0 ? now : (found ?? now ?? {});
+  const named = now?.patienceMs === 0 ? now : (found ?? now);
+  const { kind = 'route-errors', cause = 'requests have failed in bursts' } = named ?? {};
   return {
     kind,
     cause: now === undefined ? `${cause}; none fails at the moment` : cause,
     isCalm: now === undefined,
-    severity: CRITICAL,
-    hints: [failureHint(round, service, periods)],
+    severity: now === undefined ? WARNING : CRITICAL,
+    hints: [failureHint(round, service, past, named?.beganMs)],
     rootId,
-    suspects: nodeIds,
+    // While nothing fails, there is no evidence against a node.
+    suspects: now === undefined ? [] : nodeIds,
     calmMs,
     deadlineMs: 0,
   };
@@ -262,7 +265,9 @@ function judgeRecovery(
   const { upMs } = round.stateOf(service);
   const quietMs = isOfRequests ? minuteMs : 0;
   if (hasRecovered(periods, { failedMs, upMs, quietMs })) return [];
-  return [{ id: listed.id, problem: { ...listed, isCalm: true }, patienceMs: 0 }];
+  return [
+    { id: listed.id, problem: { ...listed, isCalm: true, severity: WARNING }, patienceMs: 0 },
+  ];
 }
 
 /**
@@ -288,30 +293,50 @@ function unlessWaiting(
   };
 }
 
-/** A route that is down or closed in a burst is named as such. */
+/** A route that is down or closed in a burst is named as such. A long outage ends without a calm. */
 function combined(present: Verdict | undefined, bursts: Verdict | undefined): Verdict | undefined {
   if (present === undefined || bursts === undefined) return present ?? bursts;
   const { kind, cause, deadlineMs } = present;
-  if (deadlineMs === 0 || kind === 'route-closed')
-    return { ...present, calmMs: bursts.calmMs ?? 0 };
-  return kind === 'route-down' ? { ...bursts, kind, cause } : bursts;
+  if (deadlineMs === 0) return present;
+  if (kind === 'route-closed') return { ...present, calmMs: bursts.calmMs ?? 0 };
+  if (kind !== 'route-down') return bursts;
+  return { ...bursts, kind, cause, hints: present.hints };
+}
+
+/** An outage has its own start, although earlier failures have kept the problem listed. */
+function withOwnStart(
+  { nowMs, leadsForMs }: Round,
+  { periods, listed }: Past,
+  verdict: Verdict,
+): Verdict {
+  if (listed === undefined) return verdict;
+  const since = (ageMs: number): Verdict => ({ ...verdict, since: timestampOfMs(nowMs - ageMs) });
+  if (verdict.kind === 'route-down') return listed.kind === 'route-down' ? verdict : since(0);
+  const now = lastingFailure(periods, Number.POSITIVE_INFINITY);
+  if (now?.patienceMs !== 0 || now.cause !== verdict.cause) return verdict;
+  const earlier = periods.filter(({ ageMs }) => ageMs > now.beganMs);
+  const soundSinceMs = Math.min(lastFailureMs(earlier, true), leadsForMs, historyMs);
+  const followsPause = soundSinceMs - now.beganMs >= pauseMs;
+  const isNewer = nowMs - now.beganMs > msOfTimestamp(listed.since) + 2 * bucketMs;
+  return followsPause && isNewer ? since(now.beganMs) : verdict;
 }
 
 function judgeRoute(round: Round, service: Service, route: ServiceRoute): Symptom[] {
   const id = routeProblemId(service.id, route.key);
   const listed = problemRecords.get(round.view, id);
   const periods = round.edge.historyOf(service.id, route.key);
-  const bursts = burstsVerdict(round, service, periods, listed);
+  const past = { periods, listed };
+  const bursts = burstsVerdict(round, service, past);
   const verdict = isScaledToZero(service)
     ? idleVerdict(service, periods)
     : unlessWaiting(
         round,
         service,
         route,
-        combined(verdictOn(round, service, route, periods), bursts),
+        combined(verdictOn(round, service, route, past), bursts),
       );
   if (verdict === undefined) return listed ? judgeRecovery(round, service, periods, listed) : [];
-  return [symptom(id, ofRoute(service, routeTitle(route.key)), verdict)];
+  return [symptom(id, ofRoute(service, routeTitle(route.key)), withOwnStart(round, past, verdict))];
 }
 
 /** `failing` has the ids of the symptoms of nodes and services. */

@@ -15,7 +15,6 @@ import { readHomes } from '#manager/state/places/homes';
 import { slotKey } from '#manager/state/store/types';
 import { compareAge } from '#manager/tasks/orchestrator/slot';
 import { isActive } from '#manager/tasks/orchestrator/task';
-import { isRollback } from '#manager/tasks/orchestrator/update/config';
 import { isPaused, isUnderWay } from '#manager/tasks/orchestrator/update/status';
 import { awaitedVolume, isFolder } from '#manager/tasks/scheduler/volumes/volume-plan';
 import { isRunning, isWanted } from '#model/base/task-state';
@@ -23,7 +22,6 @@ import { msOfDuration, msOfTimestamp } from '#model/base/time';
 import type { ProblemKind } from '#model/problems/kinds';
 import { isOfKind, problemRecords } from '#model/problems/open';
 import { reasonOf } from '#model/reasons/task';
-import { openRelease } from '#model/release/release';
 import { restartPolicyOf, stopGraceMs } from '#model/service/defaults';
 import { isJob } from '#model/service/iteration';
 import { recoveryPolicyOf } from '#model/volumes/away';
@@ -41,6 +39,7 @@ import { outageDeadlineMs, type ServiceFacts } from './outages.ts';
 import { judgePrimary } from './primary.ts';
 import { hasShortHistory } from './reaped.ts';
 import { judgeSchedule } from './schedules.ts';
+import { type Needs, needsOf } from './stacks.ts';
 import {
   ids,
   minuteMs,
@@ -53,6 +52,7 @@ import {
 } from './symptom.ts';
 import { isInherited } from './track.ts';
 import { judgeUnready, unreadyProblemId } from './unready.ts';
+import { isAwaited, undoHint } from './updates.ts';
 
 const { WARNING, CRITICAL } = ProblemSeverity;
 
@@ -105,6 +105,18 @@ function rootOf(scope: Scope, explained: Explained): string | undefined {
     .find((node) => isAway(node));
   if (away !== undefined) return ids.node(away.id);
   return diagnosis.awaited && ids.tasks(diagnosis.awaited.id);
+}
+
+/** A program that exits may do so because of a service that it depends on. */
+function causesOf(scope: Scope, explained: Explained): Pick<Verdict, 'rootId' | 'suspects'> {
+  const { kind, isLoop, isOutOfMemory } = explained.diagnosis;
+  const exits = (kind === 'failing' || isLoop === true) && !isOutOfMemory;
+  const needs: Needs = exits ? needsOf(scope.view, scope.service) : { absent: [], nodeIds: [] };
+  return {
+    rootId:
+      rootOf(scope, explained) ?? needs.absent.find((id) => problemRecords.get(scope.view, id)),
+    suspects: [...suspectsOf(scope, explained), ...needs.nodeIds],
+  };
 }
 
 function kindOf({ service }: Scope, { kind, isLoop, isOutOfMemory }: Diagnosis): ProblemKind {
@@ -174,15 +186,6 @@ function explainHint(scope: Scope): Hint {
   return hint('See all reasons', 'service', 'explain', serviceName(scope));
 }
 
-/** The way back from a release or an update that is under way. */
-export function undoHint(service: Service): Hint | undefined {
-  const { objectName: name } = ofService(service);
-  const undo = (what: string, verb: string): Hint =>
-    hint(`${what} is under way. If it is the cause, undo it`, 'service', verb, name);
-  if (openRelease(service) !== undefined) return undo('A release', 'abort');
-  return isUnderWay(service) && !isRollback(service) ? undo('An update', 'rollback') : undefined;
-}
-
 /** The remedies of a wait for data can lose that data, so none of them is the command to copy. */
 function dataHint(scope: Scope, { hints = [] }: Diagnosis): Hint {
   const explain = explainHint(scope);
@@ -223,6 +226,8 @@ function judgeStart(scope: ServiceFacts, ofTasks: readonly Explained[]): Symptom
     ({ diagnosis }) => !['ended', 'failing'].includes(diagnosis.kind) && !diagnosis.isCleanExit,
   );
   if (starting === undefined) return listed && mayGoOn(scope, listed) ? [undecided(id)] : [];
+  // The problem of an earlier task must not make an outage of a planned stop.
+  if (listed !== undefined && isAwaited(view, service, scope.nowMs)) return [undecided(id)];
   const deadlineMs = outageDeadlineMs(scope);
   const isDown = deadlineMs !== undefined;
   const wasWait = isOfKind(listed, 'missing-replicas', 'waits-for-data');
@@ -266,8 +271,7 @@ function judgeTasks(scope: ServiceFacts, diagnoses: readonly Explained[]): Sympt
         diagnosis.kind === 'volume'
           ? [dataHint(scope, diagnosis)]
           : [...(diagnosis.hints ?? []), explainHint(scope)],
-      rootId: rootOf(scope, worst),
-      suspects: suspectsOf(scope, worst),
+      ...causesOf(scope, worst),
       // A run that was given up stays failed, and the next one may begin at once.
       patienceMs: isJob(service.spec) && diagnosis.kind === 'ended' ? 0 : undefined,
       deadlineMs: outageDeadlineMs(scope),

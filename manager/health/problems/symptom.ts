@@ -67,7 +67,7 @@ export function taskWords(view: ReadTx, { serviceId, slot, nodeId }: Task): stri
 export interface Verdict<Kind = ProblemKind>
   extends Places,
     Pick<Problem, 'severity' | 'cause'>,
-    Partial<Pick<Problem, 'calmMs' | 'isCalm'>> {
+    Partial<Pick<Problem, 'calmMs' | 'isCalm' | 'since'>> {
   readonly kind: Kind;
   /** The first one with a command counts, or else the first. */
   readonly hints?: readonly Hint[] | undefined;
@@ -85,6 +85,7 @@ export function problemOf(
   verdict: Verdict<ProblemKind | AdviceKind>,
 ): Problem {
   const { kind, severity, cause, hints = [], rootId = '', calmMs = 0, isCalm = false } = verdict;
+  const { since } = verdict;
   const { text = '', command = '' } = hints.find((hint) => hint.command !== '') ?? hints[0] ?? {};
   // A command that is cut or escaped would do something else.
   const isWhole = printable(command) === command;
@@ -94,7 +95,7 @@ export function problemOf(
     remedy: printable(text),
     command: isWhole ? command : '',
   };
-  return Problem.create({ id, kind, severity, rootId, calmMs, isCalm, ...object, ...texts });
+  return Problem.create({ id, kind, severity, rootId, calmMs, isCalm, since, ...object, ...texts });
 }
 
 export function symptom(id: string, object: ProblemObject, verdict: Verdict): Symptom {

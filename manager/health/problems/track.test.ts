@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
+import { must } from '#lib/assert';
 import { msOfTimestamp } from '#model/base/time';
 import { ProblemSeverity } from '#proto/gen/swarm';
 import { runs } from '#test/support/runs';
@@ -12,7 +13,7 @@ import {
   undecided,
   type Verdict,
 } from './symptom.ts';
-import { goneMs, newLeaderMs, rewordMs, type Tracked, track } from './track.ts';
+import { goneMs, isLater, newLeaderMs, rewordMs, type Tracked, track } from './track.ts';
 
 const stepMs = 3_000;
 const shop: ProblemObject = { objectType: 'stack', objectName: 'shop' };
@@ -114,6 +115,19 @@ test('track: planned work ends, but its symptom stays → it gets the usual pati
   assert.deepEqual(leader.see(stepMs, seen('node')), ['node']);
 });
 
+test('track: a node goes down after a backup has failed → two causes, unless the fault is another', () => {
+  const leader = new Leader();
+  const node = seen('node', { kind: 'node-down' });
+  leader.see(720_000, seen('backup', { kind: 'backup' }), seen('db', { kind: 'crash-loop' }));
+  const later = [
+    seen('backup', { kind: 'backup', rootId: 'node' }),
+    seen('db', { kind: 'waits-for-data', rootId: 'node' }),
+  ];
+  assert.deepEqual(leader.see(60_000, node, ...later), ['backup', 'db<node', 'node']);
+  const starts = leader.tracked.open.map(({ id, since }) => [id, msOfTimestamp(since)]);
+  assert.deepEqual(Object.fromEntries(starts), { backup: 0, db: 720_000, node: 720_000 });
+});
+
 test('symptom: a command that is too long, or has control characters → left out, not cut', () => {
   const commandOf = (command: string): string | undefined =>
     seen('a', { hints: [{ text: 'Run', command }] }).problem?.command;
@@ -167,7 +181,7 @@ test('track: the result of a stack ends → exactly the followers that are gone 
   );
 });
 
-test('track: any history → roots are open and have no root; what lasts is listed, and only that', async () => {
+test('track: any history → roots are open, not later, and have no root; what lasts is listed, and only that', async () => {
   const id = fc.constantFrom('a', 'b', 'c', 'd');
   const root = fc.oneof(id, fc.constantFrom('', 'commit'));
   const one = fc.oneof(
@@ -192,8 +206,13 @@ test('track: any history → roots are open and have no root; what lasts is list
           assert.ok(!leader.lists('commit'), 'the result of a stack has not ended at once');
         }
         const { open } = leader.tracked;
-        for (const { rootId } of open.filter((problem) => problem.rootId !== '')) {
-          assert.equal(open.find((root) => root.id === rootId)?.rootId, '');
+        for (const follower of open.filter((problem) => problem.rootId !== '')) {
+          const root = must(
+            open.find((each) => each.id === follower.rootId),
+            'a root is open',
+          );
+          assert.equal(root.rootId, '');
+          assert.ok(!isLater(root, follower), 'it is later');
         }
       }
       const lasting = last.filter(({ problem }) => problem !== undefined);

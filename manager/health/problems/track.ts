@@ -1,6 +1,7 @@
 /**
  * Decides when symptoms become problems, and when problems end. Pure. A problem begins when its
  * symptom has lasted, and never before the problem that it follows from. At its deadline, both begin.
+ * It follows from nothing that began after it.
  * It ends when its symptom has been gone for a while, or at once if it reports a stored result.
  */
 
@@ -17,6 +18,8 @@ export const rewordMs = 30_000;
 /** Bounds the state. More problems than this have a common cause, which comes first. */
 export const problemsMax = 2_000;
 const youngMs = 100_000;
+/** The effects of a lost node or a failed service may be seen this much earlier than that fault. */
+const noticedWithinMs = 30_000;
 
 const never = Number.NEGATIVE_INFINITY;
 
@@ -61,6 +64,16 @@ export function isInherited(
 /** Whether its cause may still come to light: a node needs about a minute to find a silent tunnel. */
 export function isYoung({ since }: Problem, nowMs: number): boolean {
   return nowMs - msOfTimestamp(since) < youngMs;
+}
+
+type Dated = Pick<Problem, 'objectType' | 'kind' | 'since'>;
+
+/** Whether a fault began after its supposed effect. The faults of nodes are found only by slow checks. */
+export function isLater(root: Dated, effect: Dated): boolean {
+  const isFoundSlowly = ({ objectType, kind }: Dated): boolean =>
+    objectType === 'node' && kind !== 'node-down';
+  const slackMs = [root, effect].some(isFoundSlowly) ? youngMs : noticedWithinMs;
+  return msOfTimestamp(root.since) - msOfTimestamp(effect.since) > slackMs;
 }
 
 /** The time of planned work does not count against the shorter patience with what follows it. */
@@ -130,16 +143,58 @@ function rootsOf(problem: Problem, find: (id: string) => Problem | undefined): P
 /** Replaces each root by the last open problem in its chain. */
 function withRoots(open: ReadonlyMap<string, Problem>): Problem[] {
   return [...open.values()].map((problem) => {
-    const rootId = rootsOf(problem, (id) => open.get(id)).at(-1)?.id ?? '';
+    const roots = rootsOf(problem, (id) => open.get(id));
+    const root = roots.at(-1);
+    // The start of a root may have moved, and small delays add up along a chain.
+    const rootId = root === undefined || isLater(root, problem) ? '' : root.id;
     return rootId === problem.rootId ? problem : { ...problem, rootId };
   });
 }
 
+/**
+ * Gives each problem its start, and takes away a root that began later. If the problem has changed its
+ * kind with that root, it is another fault, which has begun with the root.
+ */
+function dated(
+  symptoms: ReadonlyMap<string, Symptom>,
+  stored: ReadonlyMap<string, Problem>,
+  firstSeenMs: (id: string) => number,
+  nowMs: number,
+): Map<string, Symptom> {
+  const withStart = (problem: Problem): Problem => {
+    const { id, since = stored.get(id)?.since } = problem;
+    return { ...problem, since: since ?? timestampOfMs(Math.floor(firstSeenMs(id))) };
+  };
+  const rooted = (problem: Problem, listed: Problem | undefined): Problem => {
+    const found = symptoms.get(problem.rootId)?.problem ?? stored.get(problem.rootId);
+    const root = found && withStart(found);
+    if (root === undefined || !isLater(root, problem)) return problem;
+    if (listed !== undefined && listed.kind !== problem.kind)
+      return { ...problem, since: root.since };
+    return {
+      ...problem,
+      rootId: listed === undefined || listed.rootId === root.id ? '' : listed.rootId,
+    };
+  };
+  const dating = (one: Symptom): Symptom => {
+    const { id, problem } = one;
+    if (problem === undefined) return one;
+    const listed = stored.get(id);
+    const calmSince = problem.isCalm
+      ? (listed?.calmSince ?? timestampOfMs(Math.floor(nowMs)))
+      : undefined;
+    return { ...one, problem: { ...rooted(withStart(problem), listed), calmSince } };
+  };
+  return new Map([...symptoms].map(([id, one]) => [id, dating(one)]));
+}
+
 export function track(before: Tracked, symptoms: readonly Symptom[], moment: Moment): Tracked {
   const { monotonicMs: atMs, nowMs, leadsForMs } = moment;
-  const byId = worstById(symptoms);
-  const sightings = sight(before.sightings, byId.values(), atMs);
+  const worst = worstById(symptoms);
+  const sightings = sight(before.sightings, worst.values(), atMs);
   const stored = new Map(before.open.map((problem) => [problem.id, problem]));
+  const firstSeenMs = (id: string): number => nowMs - atMs + (sightings.get(id)?.firstMs ?? atMs);
+  const byId = dated(worst, stored, firstSeenMs, nowMs);
   const isGone = ({ id }: Problem): boolean =>
     !byId.has(id) && (sightings.get(id)?.lastMs ?? never) <= atMs;
   const hasEnded = (problem: Problem): boolean => {
@@ -148,7 +203,6 @@ export function track(before: Tracked, symptoms: readonly Symptom[], moment: Mom
   };
   const mayBeUnseen = (problem: Problem): boolean => leadsForMs < newLeaderMs && !isResult(problem);
   const open = new Map([...stored].filter(([, one]) => !hasEnded(one) || mayBeUnseen(one)));
-  const ageOf = (id: string): number => atMs - (sightings.get(id)?.firstMs ?? atMs);
   const hasLasted = ({ id }: Problem): boolean => atMs >= (sightings.get(id)?.dueMs ?? atMs);
   const ripe: Problem[] = [];
   for (const { id, problem, followsFault } of byId.values()) {
@@ -171,10 +225,7 @@ export function track(before: Tracked, symptoms: readonly Symptom[], moment: Mom
   }
   ripe.sort((a, b) => Number(a.rootId !== '') - Number(b.rootId !== '') || b.severity - a.severity);
   for (const problem of ripe) {
-    const { id } = problem;
-    if (!open.has(id) && open.size >= problemsMax) continue;
-    const since = stored.get(id)?.since ?? timestampOfMs(Math.floor(nowMs - ageOf(id)));
-    open.set(id, { ...problem, since });
+    if (open.has(problem.id) || open.size < problemsMax) open.set(problem.id, problem);
   }
   const next = withRoots(open).map((problem) => {
     const [old, sighting] = [stored.get(problem.id), sightings.get(problem.id)];

@@ -5,6 +5,7 @@ import { isServing } from '#manager/model/release-transitions';
 import { isUnderWay } from '#manager/tasks/orchestrator/update/status';
 import { runsReady } from '#model/probes/ready';
 import { ProblemSeverity } from '#proto/gen/swarm';
+import { needsOf } from './stacks.ts';
 import { minuteMs, ofService, type Symptom, symptom, taskWords } from './symptom.ts';
 
 /** Replicas are not ready during an election, which takes about half of this. */
@@ -25,6 +26,7 @@ export function judgeUnready({ view, service }: Scope, diagnoses: readonly Expla
     hasReady &&
     isUnderWay(service) &&
     tasks.every(({ specVersion }) => specVersion?.index === service.specVersion?.index);
+  const nodeIds = [...tasks, service.primary].flatMap((one) => one?.nodeId ?? []);
   const more = tasks.length > 1 ? ` and ${tasks.length - 1} more` : '';
   return [
     symptom(unreadyProblemId(service.id), ofService(service), {
@@ -32,7 +34,7 @@ export function judgeUnready({ view, service }: Scope, diagnoses: readonly Expla
       severity: hasReady ? ProblemSeverity.WARNING : ProblemSeverity.CRITICAL,
       cause: `${taskWords(view, first)}${more}: ${first.status?.err}`,
       hints: found[0]?.diagnosis.hints,
-      suspects: [...tasks, service.primary].flatMap((one) => one?.nodeId ?? []),
+      suspects: [...nodeIds, ...needsOf(view, service).nodeIds],
       patienceMs: isPlanned ? Number.POSITIVE_INFINITY : unreadyMs,
     }),
   ];
