@@ -17,10 +17,10 @@ import {
   questionRules,
   type RuleSettings,
   requestRules,
-  shareWhileBusy,
   youngPoolName,
 } from './rules.ts';
 import { hopSocket, hopsStore, hopsTable, keyedServerLines, keyFormat } from './second-hop.ts';
+import { noteRelayed, shareWhileBusy } from './sharing.ts';
 import { isYoung, type SlotKind, slotKinds, slotName } from './slots.ts';
 import { type Scheme, schemes } from './types.ts';
 
@@ -311,6 +311,7 @@ function schemeSections(scheme: Scheme, settings: Settings): string[] {
       'http-request allow if { stopping }',
       ...requestRules(scheme, settings),
       'http-response set-var(txn.target) var(txn.safe)',
+      noteRelayed,
       trackEndless,
       trackStream,
       closeWhileLeaving,
@@ -350,7 +351,9 @@ function slotLines(settings: Settings): Readonly<Record<SlotKind, readonly strin
   const { hasFilters } = settings;
   const once = [useServer, ...(hasFilters ? [useFilter] : [])];
   // Without the filter, clients repeat a request that was dropped on a reused connection.
-  const young = hasFilters ? [shareWhileBusy(settings), ...once, 'http-reuse always'] : once;
+  const young = hasFilters
+    ? [...shareWhileBusy(settings.quietPerSecondMax), ...once, 'http-reuse always']
+    : once;
   const repeating = [useServer, 'http-reuse always', 'retry-on conn-failure empty-response'];
   const gzip = [
     'filter compression',

@@ -52,6 +52,7 @@ import { probeTask } from './probe.ts';
 import { type MachineSettings, Program, programPaths, readMachineSettings } from './program.ts';
 import { quietPerSecondMax } from './rules.ts';
 import { cutOffCommand } from './second-hop.ts';
+import { inheritedMap, showUnshared, unsharedMap } from './sharing.ts';
 import { slotName, slotOf } from './slots.ts';
 import { Spool } from './spool.ts';
 import { requireFreePorts } from './taken-ports.ts';
@@ -344,8 +345,10 @@ export class Haproxy implements EdgeProxy {
     this.#hangs.start();
     for (;;) {
       const layout = freshLayout({ ...accepted, certificates: certificates.digests() });
-      await this.#files.write(renderFiles(settings, layout));
       const isReload = await this.#master.isRunning();
+      const shown = isReload ? await this.#send({ line: showUnshared }) : '';
+      const unshared = inheritedMap(shown, new Set(accepted.routes.map(({ owner }) => owner)));
+      await this.#files.write(renderFiles(settings, layout).set(unsharedMap, unshared));
       if (isReload) await this.#countBeforeEnd();
       const worker = await (isReload ? this.#master.reload() : this.#master.start(program));
       if (worker !== undefined) {

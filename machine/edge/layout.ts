@@ -5,9 +5,11 @@ import { fallbackHosts, isFallback } from '#model/edge/fallback';
 import type { Accepted } from './accept.ts';
 import { addressesOf } from './addresses.ts';
 import { optionEntries } from './option-entries.ts';
+import { ownerMark } from './sharing.ts';
 import {
   freeSlot,
   freshRanges,
+  isYoung,
   type SlotKind,
   type SlotRanges,
   slotKinds,
@@ -179,6 +181,7 @@ function poolAdder(
     const name = take(kind);
     for (const [lot, backend] of route.lots.entries())
       entries.set(`${lot}:${name}`, serverName(backend, link));
+    if (isYoung(kind)) entries.set(name + ownerMark, route.owner);
     if (safeKind !== undefined) entries.set(`${name}:safe`, take(safeKind));
     const hold = route.hold && holds?.get(route.owner);
     if (hold !== undefined) maps['node.map'].set(name, hold);

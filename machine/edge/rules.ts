@@ -53,12 +53,6 @@ export const quietPerSecondMax = 100;
  */
 export const youngPoolName = `date(0,ms),div(${youngMs}),add(txn.random)`;
 
-/** For a `young` slot. An upgrade gains nothing, because it keeps its connection. */
-export function shareWhileBusy(settings: RuleSettings): string {
-  const isBusy = `{ be_sess_rate gt ${settings.quietPerSecondMax} }`;
-  return `http-request set-var(txn.random) int(0) if ${isBusy} !{ req.fhdr(upgrade) -m found }`;
-}
-
 const isLeaving = '{ str(leaving),map(node.map) -m found }';
 /** A balancer that passes TCP on keeps its open connections to a node that fails the check. */
 export const closeWhileLeaving = `http-response set-header connection close if ${isLeaving} !{ status 101 }`;

@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { programPaths } from '#machine/edge/program';
+import { showUnshared } from '#machine/edge/sharing';
 import { backendOf, desiredOf, routeOf } from '#machine/edge/testing/samples';
 import type { EdgeBackend, EdgeDesired, EdgeRoute } from '#machine/edge/types';
 import { sumOf } from '#model/edge/traffic-counts';
@@ -36,6 +37,8 @@ interface Task {
   readonly backend: EdgeBackend;
   readonly arrivals: Arrival[];
   readonly sockets: Set<Socket>;
+  /** The open connections of requests for a path that ends with `hang`. */
+  readonly hanging: Set<Socket>;
   /** The number of requests that came on a used connection. */
   shared(): number;
   /** Ends at once, like a program that does not handle its stop signal. */
@@ -53,6 +56,9 @@ async function startTask(t: TestContext, taskId: string, idleMs = 0): Promise<Ta
     const isShared = firstUses.has(socket);
     const ageMs = Number(headers['x-sent']) - firstUses.getOrInsert(socket, performance.now());
     arrivals.push({ path, isShared, ageMs });
+    if (path.endsWith('/hang'))
+      return void hanging.add(socket.on('close', () => hanging.delete(socket)));
+    if (path === '/own-502') response.statusCode = 502;
     const failure = isShared ? path.split('/').at(-1) : undefined;
     if (failure === 'drop-unread') socket.destroy();
     let bytes = 0;
@@ -65,6 +71,7 @@ async function startTask(t: TestContext, taskId: string, idleMs = 0): Promise<Ta
     });
   });
   const [arrivals, sockets] = [[] as Arrival[], new Set<Socket>()];
+  const hanging = new Set<Socket>();
   server.setTimeout(idleMs).on('connection', (socket) => {
     sockets.add(socket.on('close', () => sockets.delete(socket)));
   });
@@ -75,7 +82,7 @@ async function startTask(t: TestContext, taskId: string, idleMs = 0): Promise<Ta
   t.after(kill);
   const shared = (): number => arrivals.filter(({ isShared }) => isShared).length;
   const backend = backendOf(taskId, { port: await listen(server) });
-  return { backend, arrivals, sockets, shared, kill };
+  return { backend, arrivals, sockets, hanging, shared, kill };
 }
 
 function routeTo(
@@ -144,41 +151,111 @@ function untilSharing(task: Task): Promise<unknown> {
   return waitFor('shared connections', 60_000, async () => task.shared() > before + 20);
 }
 
-test('sharing: a task fails on a used connection → 502, one run, an error', options, async (t) => {
+function untilArrival(task: Task, path: string): Promise<unknown> {
+  return waitFor(path, 60_000, async () => task.arrivals.some((one) => one.path === path));
+}
+
+/** Sends enough for a busy route, and resolves to the number of those requests that have shared. */
+async function sharedOf(orders: Orders, task: Task, host = 'a.test'): Promise<number> {
+  const before = task.shared();
+  for (let round = 0; round < 4; round++) await orders.send(2 * quietPerSecondMax, host);
+  return task.shared() - before;
+}
+
+test(
+  'sharing: a task fails on a used connection → 502, one run, and no more sharing',
+  options,
+  async (t) => {
+    const edge = await Edge.open(t, { quietPerSecondMax });
+    const upload = 'x'.repeat(2e6);
+    const cases = [
+      ...(['fresh', 'keptAlive', 'http2'] as const).flatMap((client) => [
+        ...['drop', 'reset', 'hint-and-drop'].map((end) => ({ client, end, body: 'data' })),
+        ...['drop', 'whole'].map((end) => ({ client, end, body: upload })),
+      ]),
+      { client: 'http2' as const, end: 'drop-unread', body: upload },
+    ];
+    for (const [at, { client, end, body }] of cases.entries()) {
+      const [task, orders] = [await startTask(t, `app${at}`), new Orders(t, edge)];
+      await edge.proxy.apply(serving([task.backend], { owner: `service${at}` }));
+      await orders.during(async () => {
+        await untilSharing(task);
+        const call = clientsOf(t, edge)[client];
+        for (let count = 0, isShared = false; !isShared; count++) {
+          assert.ok(count < 200, `case ${at} gets no used connection`);
+          const path = `/${count}/${end}`;
+          const answer = await call(`a.test${path}`, { method, body });
+          const runs = task.arrivals.filter((one) => one.path === path);
+          isShared = runs.some((one) => one.isShared);
+          const expected = isShared && end !== 'whole' ? 502 : `${body.length}`;
+          const outcome = answer.status === 200 ? answer.body : answer.status;
+          assert.deepEqual([at, outcome, runs.length], [at, expected, 1]);
+        }
+      });
+      if (end !== 'whole') assert.equal(await sharedOf(orders, task), 0, `case ${at}`);
+      orders.assertAllRanOnce(task);
+    }
+    // HAProxy 2.6 does not count a drop after an interim answer.
+    const counted = cases.filter(({ end }) => end !== 'whole' && end !== 'hint-and-drop');
+    const { errors } = sumOf(await edge.proxy.takeTraffic());
+    assert.ok(errors >= counted.length, `${errors} errors`);
+  },
+);
+
+test(
+  'sharing: a drop → it ends for all routes of that service only, and stays off',
+  options,
+  async (t) => {
+    const edge = await Edge.open(t, { quietPerSecondMax });
+    const [task, other] = await Promise.all([startTask(t, 'app'), startTask(t, 'other')]);
+    const routes = [
+      ...['a.test', 'b.test'].map((host) => routeTo(host, [task.backend])),
+      routeTo('other.test', [other.backend], { owner: 'other' }),
+    ];
+    await edge.proxy.apply(desiredOf(routes));
+    const orders = new Orders(t, edge);
+    await orders.during(async () => {
+      await untilSharing(task);
+      while ((await edge.who('a.test/drop', { method })) !== 502);
+    });
+    assert.equal(await sharedOf(orders, task, 'b.test'), 0);
+    await edge.restartDaemon();
+    await edge.proxy.apply(desiredOf(routes, { trustedProxies: ['10.0.0.0/8'] }));
+    assert.deepEqual([await sharedOf(orders, task), edge.reloads], [0, 1]);
+    while (other.shared() === 0) await orders.send(20, 'other.test');
+  },
+);
+
+test("sharing: clients leave, or get the task's own 502 → it goes on", options, async (t) => {
   const [edge, task] = await Promise.all([
     Edge.open(t, { quietPerSecondMax }),
     startTask(t, 'app'),
   ]);
   await edge.proxy.apply(serving([task.backend]));
-  const [orders, clients] = [new Orders(t, edge), clientsOf(t, edge)];
-  const upload = 'x'.repeat(2e6);
-  const cases = [
-    ...Object.values(clients).flatMap((client) => [
-      ...['drop', 'reset', 'hint-and-drop'].map((end) => ({ client, end, body: 'data' })),
-      ...['drop', 'whole'].map((end) => ({ client, end, body: upload })),
-    ]),
-    { client: clients.http2, end: 'drop-unread', body: upload },
-  ];
-  let count = 0;
+  const [orders, agent] = [new Orders(t, edge), new Agent({ keepAlive: true })];
+  t.after(() => agent.destroy());
   await orders.during(async () => {
     await untilSharing(task);
-    for (const { client, end, body } of cases) {
-      for (let isShared = false; !isShared;) {
-        const path = `/${count++}/${end}`;
-        const answer = await client(`a.test${path}`, { method, body });
-        const runs = task.arrivals.filter((one) => one.path === path);
-        isShared = runs.some((one) => one.isShared);
-        const expected = isShared && end !== 'whole' ? 502 : `${body.length}`;
-        const outcome = answer.status === 200 ? answer.body : answer.status;
-        assert.deepEqual([path, outcome, runs.length], [path, expected, 1]);
-      }
+    await edge.call('a.test/', { isPlain: true, agent });
+    const kept = { isPlain: true, agent };
+    for (const [at, how] of [{}, kept].entries()) {
+      assert.equal(await edge.who('a.test/own-502', { method, ...how }), 502);
+      const [path, left] = [`/${at}/hang`, new AbortController()];
+      const gone = assert.rejects(
+        edge.call(`a.test${path}`, { method, ...how, signal: left.signal }),
+      );
+      await untilArrival(task, path);
+      left.abort();
+      await gone;
     }
+    const session = edge.http2('a.test');
+    const stream = session.request({ ':method': method, ':path': '/h2/hang' }).end('data');
+    await untilArrival(task, '/h2/hang');
+    stream.close(8);
+    session.close();
+    await waitFor('their end', 60_000, async () => task.hanging.size === 0);
   });
-  orders.assertAllRanOnce(task);
-  // HAProxy 2.6 does not count a drop after an interim answer.
-  const counted = cases.filter(({ end }) => end !== 'whole' && end !== 'hint-and-drop');
-  const { errors } = sumOf(await edge.proxy.takeTraffic());
-  assert.ok(errors >= counted.length, `${errors} errors`);
+  assert.equal((await edge.ask(showUnshared)).trim(), '');
 });
 
 test('sharing: steady POSTs → none gets an old connection', options, async (t) => {
