@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { durationOfMs } from '#model/base/time';
-import { type Task, TaskState } from '#proto/gen/swarm';
+import { Endpoint, PortConfig, type Task, TaskState } from '#proto/gen/swarm';
+import { publishedFirstMs } from '../task/executor/listening.ts';
 import { type Node, onNode, taskOf } from './testing/node.ts';
 
 const { RUNNING, SHUTDOWN, STARTING } = TaskState;
@@ -87,6 +88,17 @@ test('routes: a user corrects the port or removes the route → the same contain
     });
   }
 });
+
+test('routes: the task opens a published port first → that is suggested only after a long wait', () =>
+  onNode(async (node) => {
+    listen(node, [2222]);
+    const endpoint = Endpoint.create({ ports: [PortConfig.create({ targetPort: 2222 })] });
+    await node.complete([{ ...routed(3000), endpoint }]);
+    await untilWaiting(node, /port 3000 of its route$/);
+    assert.equal(codeOf(node), 'not-listening');
+    await node.clock.advanceAsync(publishedFirstMs);
+    await untilWaiting(node, /it listens on 2222/);
+  }));
 
 test('routes: a task that never listens is retired → it stops', () =>
   onNode(async (node) => {

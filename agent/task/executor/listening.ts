@@ -21,6 +21,8 @@ const pauseMsMax = 1_000;
 const pauseShare = 0.1;
 /** A normal start should not show an error in `service ps`. */
 export const explainAfterMs = 3_000;
+/** A program may first open a published port, such as that of ssh. Only then may the route's be wrong. */
+export const publishedFirstMs = 60_000;
 const portsShownMax = 5;
 
 export interface ListeningDeps {
@@ -43,13 +45,15 @@ export async function untilListening(
 ): Promise<void> {
   const startMs = clock.monotonic();
   while (isRouted(observer.task())) {
-    const { id, routePorts } = observer.task();
+    const { id, routePorts, endpoint } = observer.task();
+    const waitedMs = clock.monotonic() - startMs;
+    const published = waitedMs < publishedFirstMs ? (endpoint?.ports ?? []) : [];
+    const unrelated = published.map(({ targetPort }) => targetPort);
     const container = { id: containerIdOf(id), pid };
-    const closed = findClosedPort(container, Object.values(routePorts), kernel);
+    const closed = findClosedPort(container, Object.values(routePorts), kernel, unrelated);
     if (closed === undefined) return;
     const code = closed.instead === '' ? 'not-listening' : 'listens-elsewhere';
     const detail = `port ${closed.closedPort} of its route${closed.advice && `: ${closed.advice}`}`;
-    const waitedMs = clock.monotonic() - startMs;
     if (waitedMs >= explainAfterMs) observer.onWait({ code, detail });
     await sleep(clock, pauseAfter(waitedMs), signal);
   }
@@ -91,11 +95,15 @@ export function familiesOf(pid: number, ports: readonly number[], kernel: Kernel
   return { ipv4OnlyPorts, hasPublicIpv6 };
 }
 
-/** The first of `ports` to which the edge could not connect; undefined if there is none. */
+/**
+ * The first of `ports` to which the edge could not connect; undefined if there is none. The
+ * advice does not suggest the `unrelated` ports.
+ */
 export function findClosedPort(
   { id, pid }: { readonly id: string; readonly pid: number },
   ports: readonly number[],
   kernel: Kernel,
+  unrelated: readonly number[] = [],
 ): Omit<CheckTaskPortsResponse, keyof Families> | undefined {
   const listeners = tcpListenersOf(pid, kernel);
   const open = servedPorts(id, listeners, kernel);
@@ -110,7 +118,9 @@ export function findClosedPort(
     const advice = `it listens ${instead}; make it listen on 0.0.0.0`;
     return { closedPort, instead, advice, areAllClosed };
   }
-  const others = [...open].filter((port) => !ports.includes(port)).sort((a, b) => a - b);
+  const others = [...open]
+    .filter((port) => ![...ports, ...unrelated].includes(port))
+    .sort((a, b) => a - b);
   const shown = others.slice(0, portsShownMax).join(', ');
   const advice =
     shown &&

@@ -289,14 +289,10 @@ describe('deployments', () => {
     await harness.backend.store.update((tx) => {
       for (const node of tx.node.all()) tx.update('node', { ...node, description: undefined });
     });
-    for (const [flags, count] of [
-      ['--dry-run', 1],
-      ['-d --yes', 1],
-      ['--yes', 2],
-    ] as const) {
+    for (const flags of ['--dry-run', '-d --yes', '--yes']) {
       await deploy(guarded);
       const { err } = await deploy(file('a.test'), flags);
-      assert.equal(err.match(/route a.test loses a protection/g)?.length, count, err);
+      assert.equal(err.match(/route a.test loses a protection/g)?.length, 1, err);
       assert.doesNotMatch(err, /no longer protected/);
     }
     await deploy(guarded);

@@ -1,5 +1,6 @@
 /** Finds data that services have now, and would no longer see or back up. Pure. */
 
+import { copyLabel } from '#model/copies/names';
 import { settings } from '#model/settings/table';
 import { normalPath, normalSource } from '#model/volumes/normal-path';
 import type { NodeJson } from '#services/shared/api-types/cluster';
@@ -199,7 +200,8 @@ export function lostBackups({ before, after, foreign }: Comparison): Finding[] {
   const scheduled = (specs: readonly ServiceSpecJson[]): DataMount[] =>
     specs.flatMap(dataMounts).filter(({ schedule }) => schedule);
   const kept = new Set(scheduled([...after, ...foreign]).map(({ source }) => source));
-  return scheduled(before)
+  // A copy has the labels of its source, but no backups.
+  return scheduled(before.filter(({ Labels }) => Labels?.[copyLabel] === undefined))
     .filter(({ source }) => !kept.has(source))
     .map(({ source, schedule }) => ({
       Kind: 'backup-lost',

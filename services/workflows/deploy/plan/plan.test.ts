@@ -188,6 +188,7 @@ const edits: readonly (readonly [string, string, string, string, Partial<Situati
   ],
   ['an external volume is missing', idle, `${idle}, ${db('old:/d')}`, 'volume-missing'],
   ['a schedule goes', db('saved:/d'), db(), 'backup-lost'],
+  ['a schedule goes from a copy', db('saved:/d', 'labels: {shoal-stack.copy: c1}'), db(), ''],
   [
     "another project's file",
     `${db()}, ${web('a.test')}`,

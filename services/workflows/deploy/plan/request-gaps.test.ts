@@ -6,10 +6,10 @@ import { stackSpecs } from '#services/shared/compose/specs/stack-specs';
 import { requestGaps } from './request-gaps.ts';
 
 /** The warnings of a deployment that changes each `vN` in the text. */
-function warningsOf(services: string): string[] {
+function warningsOf(services: string, volumes = ''): string[] {
   const outside = { variable: () => undefined, resolvePath: String, readFile: () => assert.fail() };
   const [old = [], next = []] = ['v1', 'v2'].map((version) => {
-    const text = `services: {${services.replaceAll('vN', version)}}`;
+    const text = `services: {${services}}\nvolumes: {${volumes}}`.replaceAll('vN', version);
     return stackSpecs('s', loadCompose([{ name: 'f', text }], outside)).services;
   });
   const changes = next.map((after, at): Loose => ({ before: { Spec: old[at] }, after }));
@@ -62,3 +62,9 @@ for (const [situation, services, expected] of cases) {
     if (expected) assert.match(found[0] ?? '', expected);
   });
 }
+
+test('a changed service: only the labels of its backups → no warning', () => {
+  const services = `${nginx()}, db: {image: pg, volumes: ["d:/d"]}`;
+  const labelled = (name: string): string[] => warningsOf(services, `d: {labels: {${name}: vN}}`);
+  assert.deepEqual([labelled('shoal.backup.target').length, labelled('other').length], [0, 1]);
+});

@@ -3,11 +3,16 @@
  * hold a route only for what `depends_on` leads to. Pure.
  */
 
+import { isBackupLabel } from '#model/backups/labels';
 import { findUpstreams, type Member } from '#model/edge/upstreams';
 import { dependenciesIn } from '#model/service/depends-on';
 import { settings } from '#model/settings/table';
 import { routeKey } from '#model/settings/types/route';
-import type { DataSpecJson, ServiceSpecJson } from '#services/shared/api-types/specs';
+import type {
+  ContainerSpecJson,
+  DataSpecJson,
+  ServiceSpecJson,
+} from '#services/shared/api-types/specs';
 import { isSameService } from '#services/shared/service-spec/compare';
 import { routesOf } from '#services/shared/service-spec/route-labels';
 import { stackLabel } from '#services/shared/service-spec/stack-labels';
@@ -39,12 +44,29 @@ function partOf(spec: ServiceSpecJson): Part {
 
 const imageOf = ({ spec }: Part): string => spec.TaskTemplate.ContainerSpec.Image;
 
+/** Only the leader acts on these labels, so a change of them replaces no task. */
+function withoutBackupLabels(container: ContainerSpecJson): ContainerSpecJson {
+  const Mounts = (container.Mounts ?? []).map((mount) => {
+    const labels = Object.entries(mount.VolumeOptions?.Labels ?? {});
+    const Labels = Object.fromEntries(labels.filter(([name]) => !isBackupLabel(name)));
+    return { ...mount, VolumeOptions: { ...mount.VolumeOptions, Labels } };
+  });
+  return { ...container, Mounts };
+}
+
 function isReplaced({ before, after }: ServiceChange): boolean {
   if (before === undefined || after === undefined) return false;
   if (replicasOf(before.Spec) === 0 || replicasOf(after) === 0) return false;
-  const { ContainerSpec } = after.TaskTemplate;
-  const TaskTemplate = { ...before.Spec.TaskTemplate, ContainerSpec };
-  return !isSameService(before.Spec, { ...before.Spec, TaskTemplate });
+  const withContainerOf = ({
+    TaskTemplate: { ContainerSpec },
+  }: ServiceSpecJson): ServiceSpecJson => ({
+    ...before.Spec,
+    TaskTemplate: {
+      ...before.Spec.TaskTemplate,
+      ContainerSpec: withoutBackupLabels(ContainerSpec),
+    },
+  });
+  return !isSameService(withContainerOf(before.Spec), withContainerOf(after));
 }
 
 /** Whether the service is away for a while in an update, and no label says what that means for routes. */

@@ -1,4 +1,4 @@
-/** Collects the warnings of a deployment, and ends its output with them, the version and the time. */
+/** Ends the output of a deployment with its version and time, and on a terminal with warnings. */
 
 import { durationText } from '#lib/text/units';
 import { warningText } from '#lib/text/warning';
@@ -14,27 +14,15 @@ export async function withSummary(
 ): Promise<void> {
   if (detach === true || quiet === true || dryRun === true) return void (await work(context));
   const startMs = context.nowMs();
-  const [warnings, withheld] = [new Set<string>(), new Set<string>()];
-  const show = (texts: ReadonlySet<string>): void => {
-    for (const text of texts) context.note(warningText(text));
+  const withheld = new Set<string>();
+  const onWarning = (text: string): void => {
+    // Scripts may look for the line without a prefix.
+    if (context.live === undefined) context.note(text);
+    else withheld.add(text.trimEnd());
   };
-  const result = await work({
-    ...context,
-    onFinding: (finding) => {
-      warnings.add(finding.Text);
-      context.onFinding?.(finding);
-    },
-    onWarning: (text) => {
-      warnings.add(text.trimEnd());
-      // Scripts may look for the line without a prefix.
-      if (context.live === undefined) context.note(text);
-      else withheld.add(text.trimEnd());
-    },
-  }).catch((error: unknown) => {
-    show(withheld);
-    throw error;
+  const result = await work({ ...context, onWarning }).finally(() => {
+    for (const text of withheld) context.note(warningText(text));
   });
-  show(warnings);
   const seconds = Math.round((context.nowMs() - startMs) / 1000);
   context.note(`${result} (${durationText(seconds * 1e9)}).\n`);
 }
