@@ -11,6 +11,11 @@ import { problemLines } from './explanation.ts';
 import { withoutIds } from './failures.ts';
 import type { FailureReport, Report } from './report.ts';
 
+/** A log gets a step of a start, such as `(preparing)`, only if it lasts this long. */
+export const stepShownAfterMs = 3_000;
+
+const withoutStep = (line: string): string => line.replace(/ \(\w+\)$/, '');
+
 export interface PrinterOptions {
   /** Begins each line if the command has several services. */
   readonly name: string | undefined;
@@ -23,6 +28,9 @@ export class Printer {
   readonly #prefix: string;
   readonly #display: Display;
   #isWaiting = false;
+  #shown: string | undefined;
+  /** The newest progress, and when it began. */
+  #latest: { readonly line: string; readonly sinceMs: number } | undefined;
   /** What a quiet command prints only if it fails. */
   readonly #withheld: Report[] = [];
   /** A crash loop repeats its progress, which would push the cause out of sight. */
@@ -36,8 +44,17 @@ export class Printer {
     this.#display = new Display({ ...context, note }, isQuiet || context.live !== undefined);
   }
 
+  get hasProgress(): boolean {
+    return this.#shown !== undefined;
+  }
+
   progress(line: string): void {
     this.#isWaiting = true;
+    const [latest, nowMs] = [this.#latest, this.#context.nowMs()];
+    this.#latest = latest?.line === line ? latest : { line, sinceMs: nowMs };
+    const isStep = this.#shown !== undefined && withoutStep(this.#shown) === withoutStep(line);
+    if (isStep && nowMs - this.#latest.sinceMs < stepShownAfterMs) return;
+    this.#shown = line;
     if (this.#sinceFailure?.has(withoutIds(line))) return;
     this.#sinceFailure?.add(withoutIds(line));
     this.#display.update(line);

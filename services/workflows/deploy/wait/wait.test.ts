@@ -50,6 +50,10 @@ describe('waiting: success', () => {
     assert.match((await wait(cluster, web)).err, /empty volume/);
     const unchanged = [{ name: 'web', isUnchanged: true }];
     assert.doesNotMatch((await wait(cluster, unchanged)).err, /empty volume/);
+    assert.equal(
+      (await wait(cluster, [{ name: 'web', isUnchanged: true, isOfStack: true }])).err,
+      '',
+    );
   });
 
   test('a service that ran dies while another one starts → no success', async () => {

@@ -74,6 +74,12 @@ interface Watched {
   refusal?: Problem | undefined;
 }
 
+/** A stack's unchanged services get a line only while they do not run. */
+function isWorthALine({ target, verdict, watch }: Watched): boolean {
+  if (!(target.isOfStack && target.isUnchanged)) return true;
+  return verdict.kind !== 'done' && verdict.line !== '' && !watch.isMonitoring;
+}
+
 class Wait {
   readonly #context: DeployContext;
   readonly #live: DeployContext['live'];
@@ -168,10 +174,13 @@ class Wait {
       if (!watched.target.isUnchanged) this.#holds.notice(seen.service);
       const { inquiry, printer } = watched;
       inquiry.notice(seen, verdict.kind === 'done', nowMs);
-      if (verdict.kind === 'waiting') printer.progress(verdict.line);
-      else if (verdict.line !== watched.verdict.line || watched.verdict.kind === 'waiting') {
+      // A log that has shown a wait also shows its end.
+      const isShown = printer.hasProgress || isWorthALine({ ...watched, verdict });
+      if (verdict.kind === 'waiting') {
+        if (isShown) printer.progress(verdict.line);
+      } else if (verdict.line !== watched.verdict.line || watched.verdict.kind === 'waiting') {
         if (verdict.kind === 'done') await inquiry.finishOutput();
-        for (const line of verdict.line.split('\n')) printer.result(line);
+        for (const line of isShown ? verdict.line.split('\n') : []) printer.result(line);
       }
       watched.verdict = verdict;
       this.#draw();
@@ -180,12 +189,7 @@ class Wait {
   }
 
   #draw(): void {
-    // A stack's unchanged services get a line only while they do not run.
-    const shown = this.#watched.filter(
-      ({ target, verdict, watch }) =>
-        !(target.isOfStack && target.isUnchanged) ||
-        (verdict.kind !== 'done' && verdict.line !== '' && !watch.isMonitoring),
-    );
+    const shown = this.#watched.filter(isWorthALine);
     this.#live?.show(
       shown.map(({ target, watch, ...rest }) =>
         liveLineOf(target.name, { ...rest, isMonitored: watch.isMonitoring }),
