@@ -471,7 +471,7 @@ describe('images, containers and the rest', () => {
     const body =
       '{"Type":"node","Action":"update","Actor":{"ID":"n","Attributes":{"b":"2","a":"1"}},"scope":"swarm","time":1,"timeNano":1767225600123456789}\n';
     const stream = { 'GET /events': { body } };
-    const run = await shoal(['events', '--until', '1'], { answers: stream });
+    const run = await shoal(['events', '--until', '0s'], { answers: stream });
     assert.match(run.out, /^20\S+:00\.123456789\S+ node update n \(a=1, b=2\)\n$/);
     const template = await shoal(
       ['events', '--format', '{{.Type}} {{.Actor.Attributes.a}} {{.TimeNano}}'],
