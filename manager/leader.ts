@@ -28,11 +28,11 @@ import { copyPass } from './data/volumes/transfer.ts';
 import type { OperationDeps } from './data/volumes/types.ts';
 import { Alerter } from './health/alerts/alerter.ts';
 import { ProblemKeeper } from './health/problems/keeper.ts';
-import type { Voter } from './health/problems/nodes.ts';
 import { stalledWrites } from './health/problems/stalled-writes.ts';
 import { RoleRecorder } from './health/roles/recorder.ts';
 import { confirmLeadership } from './linearizable.ts';
 import { type LoopName, loopStarts } from './model/rehearsal/loops.ts';
+import type { Voter } from './model/voters.ts';
 import { RootRotation } from './nodes/ca/rotation/root-rotation.ts';
 import { UnseenNodes } from './nodes/ca/unseen-nodes.ts';
 import { Dispatcher, type DispatcherDeps } from './nodes/dispatcher/dispatcher.ts';
@@ -353,10 +353,7 @@ export class Leader {
     const { members, raftId: ownId } = this.#deps.raft.status();
     return members
       .filter(({ learner }) => learner !== true)
-      .map(({ nodeId, raftId, reachable }) => ({
-        nodeId,
-        reachable: reachable || raftId === ownId,
-      }));
+      .map((member) => ({ ...member, reachable: member.reachable || member.raftId === ownId }));
   }
 
   #announceMembers(): void {

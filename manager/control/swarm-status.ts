@@ -3,6 +3,7 @@
 import { sum } from '#lib/collections';
 import { adviceOf } from '#manager/health/problems/advice';
 import { stalledWrites } from '#manager/health/problems/stalled-writes';
+import { countsForQuorum } from '#manager/model/voters';
 import type { ReadTx } from '#manager/state/store/types';
 import { stackOf } from '#model/access/roles';
 import { openProblems } from '#model/problems/open';
@@ -60,7 +61,7 @@ export function statusHandlers(
         floating: floatingStatusOf(view),
         readyNodes: nodes.filter(({ status }) => status?.state === NodeStatusState.READY).length,
         managers: voters.length,
-        reachableManagers: voters.filter(({ reachable }) => reachable).length,
+        reachableManagers: voters.filter(countsForQuorum).length,
       };
     },
   };

@@ -11,6 +11,7 @@ import type { BackupKeeper } from '#manager/data/backups/keeper';
 import type { VolumeOperations } from '#manager/data/volumes/operations';
 import type { Alerter } from '#manager/health/alerts/alerter';
 import type { WriteProgress } from '#manager/health/problems/stalled-writes';
+import type { Voter } from '#manager/model/voters';
 import type { GitRunner } from '#manager/sources/git/follower';
 import type { DeploymentLogs } from '#manager/state/history/logs/keeper';
 import type { ReadTx, Store } from '#manager/state/store/types';
@@ -31,14 +32,11 @@ import type {
 } from '#proto/gen/swarm';
 
 /** A manager in the Raft group. */
-export interface GroupMember {
-  readonly nodeId: string;
+export interface GroupMember extends Voter {
   readonly raftId: number;
   readonly address: string;
-  readonly reachable: boolean;
   /** A learner receives the log but does not vote yet. */
   readonly learner?: boolean;
-  readonly isBehind?: boolean;
 }
 
 /** The Raft group as the leader currently sees it. */

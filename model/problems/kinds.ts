@@ -12,6 +12,8 @@ export const problemKinds = {
     'a node, or the link between two nodes, [loses packets](#one-fault-is-one-problem)',
   'node-unsteady': 'the node is up, but went down three times within 10 minutes',
   'manager-unreachable': 'the leader cannot reach a manager, so that manager cannot vote',
+  'manager-behind':
+    'for a minute, a manager has answered without [following the log](managers.md#a-manager-that-stays-behind)',
   'node-certificate':
     "a node has not renewed its certificate, and only 10% of the certificate's lifetime is left",
   'root-certificate':

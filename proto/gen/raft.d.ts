@@ -52,11 +52,25 @@ export interface SnapshotMetadata {
   readonly confState: ConfState | undefined;
   readonly index: number;
   readonly term: number;
+  /** Shoal only. The first two entries of the latest terms that the snapshot covers, oldest first. */
+  readonly landmarks: readonly Landmark[];
 }
 export declare const SnapshotMetadata: MessageType<SnapshotMetadata>;
 export declare function createSnapshotMetadata(init?: Partial<SnapshotMetadata>): SnapshotMetadata;
 export declare function readSnapshotMetadata(reader: Reader, end: number): SnapshotMetadata;
 export declare function writeSnapshotMetadata(message: SnapshotMetadata, writer: Writer): Writer;
+
+/** Shoal only. The first or second entry of a term, by which members compare compacted logs. */
+export interface Landmark {
+  readonly index: number;
+  readonly term: number;
+  /** 0 if it is not known. */
+  readonly checksum: number;
+}
+export declare const Landmark: MessageType<Landmark>;
+export declare function createLandmark(init?: Partial<Landmark>): Landmark;
+export declare function readLandmark(reader: Reader, end: number): Landmark;
+export declare function writeLandmark(message: Landmark, writer: Writer): Writer;
 
 /** Announces a snapshot. In Shoal, `data` is the encoded shoal.v1.Membership. The state itself is sent separately in chunks (shoal.v1.RaftPeer.InstallSnapshot). */
 export interface Snapshot {
@@ -83,6 +97,8 @@ export interface Message {
   readonly reject: boolean;
   readonly rejectHint: number;
   readonly context: Uint8Array;
+  /** Shoal only. In an append: that of the sender's last `Landmark` up to `index`. */
+  readonly checksum: number;
 }
 export declare const Message: MessageType<Message>;
 export declare function createMessage(init?: Partial<Message>): Message;

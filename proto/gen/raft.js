@@ -71,12 +71,13 @@ export function readEntry(r, end) {
 export const Entry = /* @__PURE__ */ messageType('raftpb.Entry', createEntry, writeEntry, readEntry);
 
 export function createSnapshotMetadata(init) {
-  return { confState: undefined, index: 0, term: 0, ...init };
+  return { confState: undefined, index: 0, term: 0, landmarks: emptyList, ...init };
 }
 export function writeSnapshotMetadata(m, w) {
   if (m.confState !== undefined) writeConfState(m.confState, w.uint32(10).fork()).ldelim();
   writeUint64(w.uint32(16), m.index);
   writeUint64(w.uint32(24), m.term);
+  if (m.landmarks !== emptyList) for (const v of m.landmarks) writeLandmark(v, w.uint32(8002).fork()).ldelim();
   return w;
 }
 export function readSnapshotMetadata(r, end) {
@@ -96,6 +97,10 @@ export function readSnapshotMetadata(r, end) {
         m.term = readUint64(r);
         break;
       }
+      case 1000: {
+        m.landmarks = withElement(m.landmarks, readLandmark(r, readEnd(r)));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -103,6 +108,40 @@ export function readSnapshotMetadata(r, end) {
   return m;
 }
 export const SnapshotMetadata = /* @__PURE__ */ messageType('raftpb.SnapshotMetadata', createSnapshotMetadata, writeSnapshotMetadata, readSnapshotMetadata);
+
+export function createLandmark(init) {
+  return { index: 0, term: 0, checksum: 0, ...init };
+}
+export function writeLandmark(m, w) {
+  writeUint64(w.uint32(8), m.index);
+  writeUint64(w.uint32(16), m.term);
+  writeUint64(w.uint32(24), m.checksum);
+  return w;
+}
+export function readLandmark(r, end) {
+  const m = createLandmark();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.index = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.term = readUint64(r);
+        break;
+      }
+      case 3: {
+        m.checksum = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const Landmark = /* @__PURE__ */ messageType('raftpb.Landmark', createLandmark, writeLandmark, readLandmark);
 
 export function createSnapshot(init) {
   return { data: emptyBytes, metadata: undefined, ...init };
@@ -134,7 +173,7 @@ export function readSnapshot(r, end) {
 export const Snapshot = /* @__PURE__ */ messageType('raftpb.Snapshot', createSnapshot, writeSnapshot, readSnapshot);
 
 export function createMessage(init) {
-  return { type: 0, to: 0, from: 0, term: 0, logTerm: 0, index: 0, entries: emptyList, commit: 0, snapshot: undefined, reject: false, rejectHint: 0, context: emptyBytes, ...init };
+  return { type: 0, to: 0, from: 0, term: 0, logTerm: 0, index: 0, entries: emptyList, commit: 0, snapshot: undefined, reject: false, rejectHint: 0, context: emptyBytes, checksum: 0, ...init };
 }
 export function writeMessage(m, w) {
   w.uint32(8).int32(m.type);
@@ -149,6 +188,7 @@ export function writeMessage(m, w) {
   w.uint32(80).bool(m.reject);
   writeUint64(w.uint32(88), m.rejectHint);
   if (m.context.length > 0) w.uint32(98).bytes(m.context);
+  writeUint64(w.uint32(8000), m.checksum);
   return w;
 }
 export function readMessage(r, end) {
@@ -202,6 +242,10 @@ export function readMessage(r, end) {
       }
       case 12: {
         m.context = readBytes(r);
+        break;
+      }
+      case 1000: {
+        m.checksum = readUint64(r);
         break;
       }
       default:

@@ -2,7 +2,7 @@
 
 import type { MessageType, Method } from '#lib/rpc/service';
 import type { Reader, Writer } from '#proto/codec/runtime';
-import type { ConfState, Entry, HardState, Message } from './raft.js';
+import type { ConfState, Entry, HardState, Landmark, Message } from './raft.js';
 import type { AdmittedImage } from './swarm.js';
 
 export declare const LogLineKind: {
@@ -2157,6 +2157,7 @@ export interface SnapshotMeta {
   readonly term: number;
   readonly confState: ConfState | undefined;
   readonly membership: Membership | undefined;
+  readonly landmarks: readonly Landmark[];
 }
 export declare const SnapshotMeta: MessageType<SnapshotMeta>;
 export declare function createSnapshotMeta(init?: Partial<SnapshotMeta>): SnapshotMeta;

@@ -1,7 +1,7 @@
 // Generated from the .proto files by `npm run gen`. Do not edit.
 
 import { emptyBytes, emptyList, emptyMap, messageType, readBytes, readEnd, readInt64, readUint64, withElement, withEntry, writeInt64, writeUint64 } from '#proto/codec/runtime';
-import { ConfState, createConfState, readConfState, writeConfState, Entry, createEntry, readEntry, writeEntry, HardState, createHardState, readHardState, writeHardState, Message, createMessage, readMessage, writeMessage } from './raft.js';
+import { ConfState, createConfState, readConfState, writeConfState, Entry, createEntry, readEntry, writeEntry, HardState, createHardState, readHardState, writeHardState, Landmark, createLandmark, readLandmark, writeLandmark, Message, createMessage, readMessage, writeMessage } from './raft.js';
 import { AdmittedImage, createAdmittedImage, readAdmittedImage, writeAdmittedImage } from './swarm.js';
 
 export const LogLineKind = /* @__PURE__ */ globalThis.Object.freeze({
@@ -6385,7 +6385,7 @@ export function readWalBatch(r, end) {
 export const WalBatch = /* @__PURE__ */ messageType('shoal.v1.WalBatch', createWalBatch, writeWalBatch, readWalBatch);
 
 export function createSnapshotMeta(init) {
-  return { clusterId: '', index: 0, term: 0, confState: undefined, membership: undefined, ...init };
+  return { clusterId: '', index: 0, term: 0, confState: undefined, membership: undefined, landmarks: emptyList, ...init };
 }
 export function writeSnapshotMeta(m, w) {
   if (m.clusterId !== '') w.uint32(10).string(m.clusterId);
@@ -6393,6 +6393,7 @@ export function writeSnapshotMeta(m, w) {
   if (m.term !== 0) writeUint64(w.uint32(24), m.term);
   if (m.confState !== undefined) writeConfState(m.confState, w.uint32(34).fork()).ldelim();
   if (m.membership !== undefined) writeMembership(m.membership, w.uint32(42).fork()).ldelim();
+  if (m.landmarks !== emptyList) for (const v of m.landmarks) writeLandmark(v, w.uint32(50).fork()).ldelim();
   return w;
 }
 export function readSnapshotMeta(r, end) {
@@ -6418,6 +6419,10 @@ export function readSnapshotMeta(r, end) {
       }
       case 5: {
         m.membership = readMembership(r, readEnd(r));
+        break;
+      }
+      case 6: {
+        m.landmarks = withElement(m.landmarks, readLandmark(r, readEnd(r)));
         break;
       }
       default:

@@ -5591,7 +5591,7 @@ export interface ManagerStatus {
   readonly addr: string;
   readonly leader: boolean;
   readonly reachability: RaftMemberStatusReachability;
-  /** Shoal only. The leader reaches the manager, which still lacks entries that were committed a while ago. */
+  /** Shoal only. The leader reaches the manager, which still lacks entries that were committed a while ago. After a minute of that, `reachability` is UNREACHABLE. */
   readonly isCatchingUp: boolean;
 }
 export declare const ManagerStatus: MessageType<ManagerStatus>;

@@ -1,6 +1,7 @@
 /** Nodes: lists them with the live status of managers, and updates their specs. */
 
 import { tooOldRefusal } from '#manager/model/too-old';
+import { countsForQuorum } from '#manager/model/voters';
 import { deepEqual } from '#model/base/equal';
 import { refuseUnfitManager } from '#model/checks/levels/managers';
 import { validateNodeSpec } from '#model/checks/node';
@@ -59,11 +60,11 @@ function withManagerStatus(node: Node, { leader, members }: Membership): Node {
   return { ...node, managerStatus };
 }
 
-/** A learner does not count towards the quorum, so it is not shown as reachable. */
-function reachabilityOf({ reachable, learner }: GroupMember): RaftMemberStatusReachability {
+/** Clients count the reachable managers towards the quorum, so no other is shown as reachable. */
+function reachabilityOf(member: GroupMember): RaftMemberStatusReachability {
   const { REACHABLE, UNREACHABLE, UNKNOWN } = RaftMemberStatusReachability;
-  if (!reachable) return UNREACHABLE;
-  return learner === true ? UNKNOWN : REACHABLE;
+  if (!countsForQuorum(member)) return UNREACHABLE;
+  return member.learner === true ? UNKNOWN : REACHABLE;
 }
 
 /** Users know a node by its host name. The name in its spec is an alias that is normally empty. */

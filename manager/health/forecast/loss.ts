@@ -1,4 +1,5 @@
 /** What the parts of a forecast know, and what they say. */
+import { countsForQuorum, type Voter } from '#manager/model/voters';
 import type { ReadTx } from '#manager/state/store/types';
 import {
   type LossEffect,
@@ -12,8 +13,7 @@ export interface Loss {
   /** A committed state, in which the node is not down yet. */
   readonly view: ReadTx;
   readonly node: Node;
-  /** The members of the Raft group that have a vote. */
-  readonly voters: readonly { readonly nodeId: string; readonly reachable: boolean }[];
+  readonly voters: readonly Voter[];
   /** By the id of a service that has no running task on another node, and may lack an image there. */
   readonly imageGaps: ReadonlyMap<string, Verdict>;
   /** The volumes of all nodes, with the worst backups first. */
@@ -46,7 +46,7 @@ export function unknown(detail: string): Verdict {
 }
 
 export function votersLeft({ voters, node }: Loss): number {
-  return voters.filter(({ nodeId, reachable }) => reachable && nodeId !== node.id).length;
+  return voters.filter((voter) => countsForQuorum(voter) && voter.nodeId !== node.id).length;
 }
 
 export function keepsQuorum(loss: Loss): boolean {

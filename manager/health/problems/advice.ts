@@ -4,6 +4,7 @@ import { backupCoverage } from '#manager/data/backups/coverage';
 import { tiedReplicas } from '#manager/data/volumes/folders';
 import { splitOf } from '#manager/data/volumes/split';
 import { type Hint, hint } from '#manager/health/explain/finding';
+import type { Voter } from '#manager/model/voters';
 import type { ReadTx } from '#manager/state/store/types';
 import { hasUnknownResult } from '#manager/tasks/orchestrator/depends-on/conditions';
 import { listed } from '#manager/traffic/edge/publication';
@@ -37,7 +38,7 @@ import {
   type VolumeBackupStatus,
 } from '#proto/gen/swarm';
 import { hostPortGaps } from './host-ports.ts';
-import { isAway, isRetired, type Voter } from './nodes.ts';
+import { isAway, isRetired } from './nodes.ts';
 import { ofNode, ofService, type ProblemObject, problemOf, theSwarm } from './symptom.ts';
 
 function advice(kind: AdviceKind, object: ProblemObject, cause: string, help: Hint): Problem {

@@ -2,6 +2,7 @@
 
 import { type Hint, hint } from '#manager/health/explain/finding';
 import { tooOldCause, tooOldRemedy } from '#manager/model/too-old';
+import { countsForQuorum, type Voter } from '#manager/model/voters';
 import { nodeCertificateExpiryMs } from '#manager/nodes/ca/cluster-signer';
 import { isRefused, restartMsOf } from '#manager/nodes/dispatcher/node-writes';
 import { isFormerEntry } from '#manager/nodes/membership/former-entry';
@@ -36,12 +37,6 @@ import {
 } from './symptom.ts';
 
 const { WARNING, CRITICAL } = ProblemSeverity;
-
-/** A member of the Raft group that has a vote. */
-export interface Voter {
-  readonly nodeId: string;
-  readonly reachable: boolean;
-}
 
 export interface NodeFacts extends PathFacts {
   readonly voters: readonly Voter[];
@@ -182,7 +177,7 @@ function judgePresence(facts: NodeFacts, node: Node, isUnreachable: boolean): Sy
 }
 
 function judgeMajority(voters: readonly Voter[]): Symptom[] {
-  const missing = voters.filter(({ reachable }) => !reachable);
+  const missing = voters.filter((voter) => !countsForQuorum(voter));
   const reached = voters.length - missing.length;
   const [first] = missing;
   if (first === undefined || reached > Math.floor(voters.length / 2) + 1) return [];
@@ -192,7 +187,30 @@ function judgeMajority(voters: readonly Voter[]): Symptom[] {
       severity: CRITICAL,
       cause: `${reached} of ${voters.length} managers are reachable: if one more fails, the swarm has no leader`,
       hints: [hint('Bring the others back, or demote them and promote workers', 'node', 'ls')],
-      rootId: ids.node(first.nodeId),
+      rootId: first.reachable ? lagId(first) : ids.node(first.nodeId),
+    }),
+  ];
+}
+
+function lagId({ nodeId }: Voter): string {
+  return `lag/${nodeId}`;
+}
+
+function judgeLag(view: ReadTx, voter: Voter): Symptom[] {
+  const node = view.node.get(voter.nodeId);
+  if (node === undefined || !voter.reachable || voter.isBehind !== true) return [];
+  // A new leader begins the minute again.
+  if (voter.isLagging !== true) return [undecided(lagId(voter))];
+  const help = 'Check its disk, its link and its version. On that node, run';
+  return [
+    symptom(lagId(voter), ofNode(node), {
+      kind: 'manager-behind',
+      severity: WARNING,
+      cause:
+        'is a manager that answers but does not follow the log, so it does not count for the quorum',
+      hints: [hint(help, 'doctor')],
+      rootId: diskFaultOf(node),
+      patienceMs: 0,
     }),
   ];
 }
@@ -241,6 +259,7 @@ export function judgeNodes(facts: NodeFacts): Symptom[] {
   const present = nodes.filter((node) => !isRetired(node));
   return [
     ...presence,
+    ...voters.flatMap((voter) => judgeLag(view, voter)),
     ...judgeMajority(voters),
     ...judgeConditions(view, present),
     ...judgePaths(facts, present),

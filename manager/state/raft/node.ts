@@ -26,8 +26,8 @@ import type {
   RaftStatus,
   StartMode,
 } from './types.ts';
-import { LostEntriesError } from './wal/failure.ts';
-import { markLostEntries } from './wal/lost-entries.ts';
+import { DivergedLogError, LostEntriesError } from './wal/failure.ts';
+import { setMark } from './wal/marks.ts';
 
 /**
  * How often finished WAL segments are read again, to detect damage while the other members still
@@ -81,7 +81,7 @@ export class RaftNode implements Raft {
   /**
    * Recovers the state on disk and starts the node. Rejects with `not_found` (restart without
    * data), `failed_precondition` (the directory belongs to another node, or is already in use when
-   * a new member starts), `CorruptionError`, `LostEntriesError` or `WalFailure`. A node that failed
+   * a new member starts), or one of the errors in `wal/failure.ts`. A node that failed
    * to start cannot be started again.
    */
   async start(start: StartMode): Promise<void> {
@@ -366,10 +366,14 @@ export class RaftNode implements Raft {
     if (running === undefined) return;
     running.driver.leadership.lose();
     running.driver.reads.rejectAll(this.#notRunningError());
-    if (this.#failure instanceof LostEntriesError) {
-      const mark = markLostEntries(this.#deps.disk, walDirectory(this.#options.directory));
-      await Promise.all([running.driver.halt(), mark]);
-    } else await running.driver.halt();
+    await Promise.all([running.driver.halt(), this.#markFailure()]);
+  }
+
+  async #markFailure(): Promise<void> {
+    const { disk } = this.#deps;
+    const directory = walDirectory(this.#options.directory);
+    if (this.#failure instanceof LostEntriesError) await setMark(disk, directory, 'lost-entries');
+    if (this.#failure instanceof DivergedLogError) await setMark(disk, directory, 'diverged');
   }
 
   #notRunningError(): ShoalError {

@@ -58,6 +58,8 @@ export interface MemberStatus extends Member {
   readonly matchIndex?: number;
   /** The member lacks entries that were committed a while ago. Only the leader knows it. */
   readonly isBehind?: boolean;
+  /** It has been behind for a minute, although it answers. Only the leader knows it. */
+  readonly isLagging?: boolean;
 }
 
 export type RaftRole = RoleName;

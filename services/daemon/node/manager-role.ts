@@ -18,10 +18,12 @@ import { demote } from './membership/demote.ts';
 import { whileAnswering } from './membership/dial-back.ts';
 import type { NodeStateFile } from './node-state.ts';
 import { ManagerResumer, type ManagerResumerDeps } from './recovery/manager-resumer.ts';
+import { isRemovedMember } from './recovery/removal-check.ts';
 
 export type ManagerRoleOptions = Pick<LocalManagerOptions, 'paths' | 'version'>;
 
-export interface ManagerRoleDeps extends Omit<ManagerResumerDeps, 'restart' | 'rejoin'> {
+export interface ManagerRoleDeps
+  extends Omit<ManagerResumerDeps, 'restart' | 'rejoin' | 'isRemoved'> {
   readonly disk: Disk;
   readonly file: NodeStateFile;
   readonly files: IdentityFiles;
@@ -45,6 +47,10 @@ export class ManagerRole {
       ...deps,
       restart: async () => void (await this.#startManager({ mode: 'restart' })),
       rejoin: (signal) => this.#rejoinManagers(signal),
+      isRemoved: (signal) => {
+        const member = { clusterId: deps.material().clusterId, raftId: deps.file.state.raftId };
+        return isRemovedMember(member, deps.addresses(), deps.managerDeps().connections, signal);
+      },
     });
   }
 

@@ -20,7 +20,8 @@ export function isManager({ ManagerStatus }: NodeJson): boolean {
   return ManagerStatus !== undefined;
 }
 
-function isMissing({ ManagerStatus }: NodeJson): boolean {
+/** Also true for a manager that answers, but has been behind the leader for a minute. */
+export function isMissing({ ManagerStatus }: NodeJson): boolean {
   return ManagerStatus !== undefined && ManagerStatus.Reachability !== 'reachable';
 }
 
@@ -69,10 +70,11 @@ export function majorityProblem(
   if (missing.length === 0 || managers.length - missing.length - 1 > managers.length / 2) {
     return undefined;
   }
-  return (
-    `the swarm would lose its majority without manager ${nameOf(node)}, because it does not ` +
-    `reach ${missing.map(nameOf).join(', ')}: bring that back first`
-  );
+  const names = missing.map(nameOf).join(', ');
+  const why = missing.every(isCatchingUp)
+    ? `the log does not reach ${names}`
+    : `it does not reach ${names}`;
+  return `the swarm would lose its majority without manager ${nameOf(node)}, because ${why}: bring that back first`;
 }
 
 export function isSameAs({ ID }: NodeJson): (other: NodeJson) => boolean {

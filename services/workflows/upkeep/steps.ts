@@ -11,6 +11,7 @@ import {
   type Counts,
   isCatchingUp,
   isManager,
+  isMissing,
   isSameAs,
   isUp,
   majorityProblem,
@@ -78,7 +79,8 @@ export async function requireMajority(upkeep: Upkeep, node: NodeJson): Promise<v
   let nodes: readonly NodeJson[] = [];
   await awaitStep(upkeep, node, 'the other managers', async () => {
     nodes = await upkeep.swarm.nodes();
-    const behind = nodes.find((one) => isManager(node) && one.ID !== node.ID && isCatchingUp(one));
+    const others = isManager(node) ? nodes.filter(({ ID }) => ID !== node.ID) : [];
+    const behind = others.find((one) => isCatchingUp(one) && !isMissing(one));
     return behind && `${nameOf(behind)} has not caught up with the leader`;
   });
   const problem = majorityProblem(nodes, node);
@@ -99,8 +101,8 @@ export function awaitReturn(
     if (state === '') return 'shoald does not answer yet; see "journalctl -u shoald" on the node';
     if (state !== 'active') return `its state is ${state}`;
     const now = (await swarm.nodes()).find(isSameAs(node));
+    if (now !== undefined && isCatchingUp(now)) return 'it has not caught up with the leader';
     if (now === undefined || !isUp(now)) return 'the managers do not reach it';
-    if (isCatchingUp(now)) return 'it has not caught up with the leader';
     if (goal.version === undefined || versionOf(now) === goal.version) return undefined;
     return `it runs ${versionOf(now)}, not ${goal.version}`;
   };

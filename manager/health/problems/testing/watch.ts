@@ -3,13 +3,13 @@ import type { TestContext } from 'node:test';
 import { must } from '#lib/assert';
 import type { Clock } from '#lib/clock';
 import { nullLogger } from '#lib/log';
+import type { Voter } from '#manager/model/voters';
 import type { Store } from '#manager/state/store/types';
 import { TestCluster } from '#manager/tasks/orchestrator/testing/test-cluster';
 import { timestampOfMs } from '#model/base/time';
 import { openProblems, severityText } from '#model/problems/open';
 import { type Node, TaskState, TaskStatus } from '#proto/gen/swarm';
 import { ProblemKeeper } from '../keeper.ts';
-import type { Voter } from '../nodes.ts';
 import type { FindAgent } from '../ports.ts';
 
 export interface Watched {

@@ -6,7 +6,7 @@
 import { assert, unreachable } from '#lib/assert';
 import type { Random } from '#lib/random';
 import { changed, emptyConfiguration, includes, outcomeOf } from './configuration.ts';
-import { takeAppend, takeHeartbeat, takeSnapshot } from './following.ts';
+import { obey } from './following.ts';
 import { Leader } from './leader.ts';
 import { Log, type LogView } from './log.ts';
 import { Outbox } from './outbox.ts';
@@ -369,9 +369,7 @@ export class Consensus {
     assert(this.#role.kind !== 'leader', 'a term has one leader');
     this.#follow(message.from, 'leader-heard');
     this.#waitedTicks = 0;
-    if (message.kind === 'append') takeAppend(this.#log, this.#outbox, message);
-    else if (message.kind === 'heartbeat') takeHeartbeat(this.#log, this.#outbox, message);
-    else if (takeSnapshot(this.#log, this.#outbox, message)) {
+    if (obey(this.#log, this.#outbox, message) && message.kind === 'snapshot') {
       this.#configuration = message.snapshot.configuration;
     }
   }

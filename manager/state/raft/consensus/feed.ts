@@ -24,6 +24,9 @@ export interface Office {
 /** Why the member may lack the log up to the cursor. No question helps while a snapshot travels. */
 type Doubt = 'unconfirmed' | 'snapshot-travels';
 
+/** A minute with the usual settings. A large snapshot arrives in less. */
+const laggingAfterTimeouts = 50;
+
 const noEntries: readonly Entry[] = [];
 
 export class Feed implements Peer {
@@ -49,6 +52,8 @@ export class Feed implements Peer {
   #goalTicks = 0;
   /** The age of the last goal that the member has reached. */
   #lagTicks = Number.POSITIVE_INFINITY;
+  /** For how long the member has answered since it was last caught up. */
+  #behindTicks = 0;
 
   constructor(id: number, office: Office, cursor: number) {
     this.id = id;
@@ -88,6 +93,10 @@ export class Feed implements Peer {
     return this.#match >= log.commit || this.#lagTicks <= 2 * settings.electionTicks;
   }
 
+  get isLagging(): boolean {
+    return this.#behindTicks >= laggingAfterTimeouts * this.#office.settings.electionTicks;
+  }
+
   #measureLag(): void {
     this.#goalTicks++;
     this.#lagTicks++;
@@ -99,6 +108,8 @@ export class Feed implements Peer {
 
   tick(isHeartbeatDue: boolean): void {
     this.#measureLag();
+    if (this.isCaughtUp) this.#behindTicks = 0;
+    else if (this.isHeard) this.#behindTicks++;
     this.#silentTicks++;
     if (this.#excusedTicks > 0) this.#excusedTicks--;
     if (isHeartbeatDue) this.#isStalled = true;
@@ -202,6 +213,7 @@ export class Feed implements Peer {
       to: this.id,
       term,
       previous,
+      checksum: log.landmarks.for(this.#cursor)?.checksum ?? 0,
       entries,
       commit,
     });

@@ -1,5 +1,6 @@
 /** What a member does to its log when the leader of its term writes, and what it answers. */
 import { includes } from './configuration.ts';
+import { hasDiverged } from './divergence.ts';
 import type { Log } from './log.ts';
 import type { Outbox } from './outbox.ts';
 import type { Append, Heartbeat, Message, SnapshotOffer } from './types.ts';
@@ -8,11 +9,11 @@ function acknowledge(outbox: Outbox, { from, to, term }: Message, index: number)
   outbox.promise({ kind: 'acknowledgement', from: to, to: from, term, index });
 }
 
-export function takeAppend(log: Log, outbox: Outbox, append: Append): void {
+function takeAppend(log: Log, outbox: Outbox, append: Append): void {
   const { from, to, term, previous, entries } = append;
   if (previous.index < log.commit) {
-    // That entry may be compacted, but every leader has what is committed.
-    acknowledge(outbox, append, log.commit);
+    // Only what the leader has sent was compared, so a higher index could hide a divergence.
+    acknowledge(outbox, append, Math.min(log.commit, previous.index + entries.length));
     return;
   }
   if (!log.has(previous)) {
@@ -35,7 +36,7 @@ export function takeAppend(log: Log, outbox: Outbox, append: Append): void {
 }
 
 /** The answer promises nothing about the disk, so a slow disk costs the leader no quorum. */
-export function takeHeartbeat(log: Log, outbox: Outbox, heartbeat: Heartbeat): void {
+function takeHeartbeat(log: Log, outbox: Outbox, heartbeat: Heartbeat): void {
   const { from, to, term, commit, context } = heartbeat;
   if (commit > log.lastIndex) {
     outbox.add({ kind: 'entries-lost', commit });
@@ -46,13 +47,26 @@ export function takeHeartbeat(log: Log, outbox: Outbox, heartbeat: Heartbeat): v
 }
 
 /** Returns true if the snapshot has replaced the log. */
-export function takeSnapshot(log: Log, outbox: Outbox, offer: SnapshotOffer): boolean {
+function takeSnapshot(log: Log, outbox: Outbox, offer: SnapshotOffer): boolean {
   const { snapshot } = offer;
   const isUseful = snapshot.index > log.commit && includes(snapshot.configuration, offer.to);
   // A log that reaches the snapshot stays, because entries behind it may be acknowledged.
   const isNeeded = isUseful && !log.has(snapshot);
   if (isNeeded) log.restartAt(snapshot);
   else if (isUseful) log.commitTo(snapshot.index);
-  acknowledge(outbox, offer, log.commit);
+  acknowledge(outbox, offer, Math.min(log.commit, snapshot.index));
   return isNeeded;
+}
+
+/** Returns true if a snapshot has replaced the log. */
+export function obey(
+  log: Log,
+  outbox: Outbox,
+  message: Append | Heartbeat | SnapshotOffer,
+): boolean {
+  if (message.kind === 'heartbeat') takeHeartbeat(log, outbox, message);
+  else if (hasDiverged(log, message)) outbox.stop({ kind: 'diverged' });
+  else if (message.kind === 'append') takeAppend(log, outbox, message);
+  else return takeSnapshot(log, outbox, message);
+  return false;
 }

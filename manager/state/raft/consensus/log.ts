@@ -2,7 +2,9 @@
  * The log in memory: every entry since the last compaction, whether it is on disk yet or not, and
  * how far it is durable, committed and applied.
  */
+
 import { assert, must } from '#lib/assert';
+import { Landmarks } from './landmarks.ts';
 import { type Entry, EntryType, type Position, type Snapshot, type Stored } from './types.ts';
 
 /** About what the type, term and index of an entry take in a message. */
@@ -12,7 +14,7 @@ const entryOverheadBytes = 24;
 export type LogView = Pick<
   Log,
   'base' | 'lastIndex' | 'durable' | 'commit' | 'applied' | 'snapshot' | 'entryAt' | 'positionAt'
->;
+> & { readonly landmarks: Pick<Landmarks, 'upTo'> };
 
 export class Log {
   #base: Position;
@@ -20,6 +22,7 @@ export class Log {
   /** Running totals of bytes: one for the base, and one for each entry. */
   #totals = [0];
   #snapshot: Snapshot | undefined;
+  #landmarks: Landmarks;
   #commit: number;
   #applied: number;
   #durable: number;
@@ -31,6 +34,7 @@ export class Log {
   constructor({ hardState, snapshot, entries }: Stored) {
     this.#base = { index: snapshot?.index ?? 0, term: snapshot?.term ?? 0 };
     this.#snapshot = snapshot;
+    this.#landmarks = new Landmarks(snapshot);
     for (const entry of entries) this.push(entry);
     this.#applied = this.#base.index;
     this.#commit = this.#base.index;
@@ -67,6 +71,10 @@ export class Log {
   /** The newest snapshot, made or received. It is never older than `base`. */
   get snapshot(): Snapshot | undefined {
     return this.#snapshot;
+  }
+
+  get landmarks(): Pick<Landmarks, 'for' | 'upTo'> {
+    return this.#landmarks;
   }
 
   /** True from the arrival of a snapshot until it is on disk and loaded. */
@@ -124,6 +132,7 @@ export class Log {
     assert(entry.index === this.lastIndex + 1, 'the log has no gaps');
     this.#totals.push(this.#totalAt(this.lastIndex) + entryOverheadBytes + entry.data.length);
     this.#entries.push(entry);
+    this.#landmarks.note(entry);
   }
 
   /**
@@ -147,6 +156,7 @@ export class Log {
     assert(index >= this.#commit, 'committed entries are never replaced');
     this.#entries.length = index - this.#base.index;
     this.#totals.length = this.#entries.length + 1;
+    this.#landmarks.cutAfter(index);
     this.#durable = Math.min(this.#durable, index);
     this.#handedOut = Math.min(this.#handedOut, index);
   }
@@ -182,6 +192,7 @@ export class Log {
     this.#totals = [0];
     this.#commit = snapshot.index;
     this.#snapshot = snapshot;
+    this.#landmarks = new Landmarks(snapshot);
     this.#unwrittenSnapshot = snapshot;
   }
 

@@ -17,6 +17,7 @@ export class Outbox {
   #underWay: { readonly write: Write; readonly promises: Message[] } | undefined;
   /** That of the latest write. */
   #hardState: HardState;
+  #isStopped = false;
 
   constructor(log: Log, hardState: HardState) {
     this.#log = log;
@@ -28,11 +29,17 @@ export class Outbox {
   }
 
   add(effect: Effect): void {
-    this.#effects.push(effect);
+    if (!this.#isStopped) this.#effects.push(effect);
+  }
+
+  /** Makes this the last effect: nothing is written or sent after it. */
+  stop(effect: Effect): void {
+    if (!this.#isStopped) this.#effects = [effect];
+    this.#isStopped = true;
   }
 
   send(message: Message): void {
-    this.#effects.push({ kind: 'send', message });
+    this.add({ kind: 'send', message });
   }
 
   /** Sends the message when the present term, vote and log are on disk. */

@@ -19,6 +19,12 @@ export interface Entry extends Position {
   readonly data: Uint8Array;
 }
 
+/** See `landmarks.ts`. */
+export interface Landmark extends Position {
+  /** Of the entry's data. It is 0 if it is not known. */
+  readonly checksum: number;
+}
+
 export interface HardState {
   readonly term: number;
   readonly vote: number;
@@ -42,6 +48,8 @@ export interface Change {
 export interface Snapshot extends Position {
   readonly configuration: Configuration;
   readonly data: Uint8Array;
+  /** The first two entries of the latest terms that it covers, oldest first. */
+  readonly landmarks?: readonly Landmark[];
 }
 
 /** What a member finds on its disk. The entries follow the snapshot without a gap. */
@@ -72,6 +80,8 @@ interface Envelope<Kind extends string> {
 
 export interface Append extends Envelope<'append'> {
   readonly previous: Position;
+  /** That of the leader's last landmark up to `previous`. */
+  readonly checksum?: number;
   readonly entries: readonly Entry[];
   readonly commit: number;
 }
@@ -200,6 +210,8 @@ export type Effect =
   | { readonly kind: 'make-snapshot' }
   /** The disk has lost entries that this member acknowledged. It must stop. */
   | { readonly kind: 'entries-lost'; readonly commit: number }
+  /** The leader's log contradicts the committed one. The member must stop, and keep its log. */
+  | { readonly kind: 'diverged' }
   | { readonly kind: 'event'; readonly event: Event };
 
 /** Why a proposal did not enter the log. */
@@ -216,6 +228,8 @@ export interface Peer {
   readonly isKeepingUp: boolean;
   /** It has all committed entries but the most recent ones, which a busy group always has under way. */
   readonly isCaughtUp: boolean;
+  /** It has answered for long without catching up, so no commit can count on it. */
+  readonly isLagging: boolean;
 }
 
 export const noBytes: Uint8Array = new Uint8Array(0);

@@ -98,15 +98,22 @@ export function confStateOf({ voters, learners }: Configuration): ConfState {
   return { voters, learners, votersOutgoing: none, learnersNext: none, autoLeave: false };
 }
 
-function snapshotToWire({ index, term, configuration, data }: Snapshot): WireSnapshot {
-  return { data, metadata: { index, term, confState: confStateOf(configuration) } };
+function snapshotToWire(snapshot: Snapshot): WireSnapshot {
+  const { index, term, configuration, data, landmarks = none } = snapshot;
+  return { data, metadata: { index, term, confState: confStateOf(configuration), landmarks } };
 }
 
 function snapshotFromWire(snapshot: WireSnapshot | undefined): Snapshot | undefined {
   if (snapshot?.metadata?.confState === undefined) return undefined;
-  const { index, term, confState } = snapshot.metadata;
+  const { index, term, confState, landmarks } = snapshot.metadata;
   const configuration = { voters: confState.voters, learners: confState.learners };
-  return { index, term, configuration, data: snapshot.data };
+  return {
+    index,
+    term,
+    configuration,
+    data: snapshot.data,
+    ...(landmarks.length > 0 && { landmarks }),
+  };
 }
 
 type Draft = { -readonly [Field in keyof WireMessage]: WireMessage[Field] };
@@ -126,6 +133,7 @@ export function encodeMessage(message: Message): WireMessage {
     reject: false,
     rejectHint: 0,
     context: noBytes,
+    checksum: 0,
   };
   wire.type = fill(wire, message);
   return wire;
@@ -137,6 +145,7 @@ function fill(wire: Draft, message: Message): Type {
     case 'append':
       wire.index = message.previous.index;
       wire.logTerm = message.previous.term;
+      wire.checksum = message.checksum ?? 0;
       wire.entries = message.entries;
       wire.commit = message.commit;
       return Type.MsgApp;
@@ -192,7 +201,8 @@ export function decodeMessage(wire: WireMessage): Message | undefined {
     case Type.MsgApp: {
       if (entries.some((entry, at) => entry.index !== index + 1 + at)) return undefined;
       const previous = { index, term: wire.logTerm };
-      return { kind: 'append', from, to, term, previous, entries, commit };
+      const append = { kind: 'append', from, to, term, previous, entries, commit } as const;
+      return wire.checksum === 0 ? append : { ...append, checksum: wire.checksum };
     }
     case Type.MsgAppResp: {
       if (!wire.reject) return { kind: 'acknowledgement', from, to, term, index };

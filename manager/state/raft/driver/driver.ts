@@ -20,7 +20,7 @@ import { Snapshotter } from '../snapshot/snapshotter.ts';
 import type { ReceivedSnapshot } from '../transport/snapshot-receiver.ts';
 import { Transport } from '../transport/transport.ts';
 import type { Leadership, RaftDeps, RaftOptions } from '../types.ts';
-import { LostEntriesError } from '../wal/failure.ts';
+import { DivergedLogError, LostEntriesError } from '../wal/failure.ts';
 import type { Wal } from '../wal/wal.ts';
 import { Applier } from './applier.ts';
 import { EarlyElection } from './early-election.ts';
@@ -76,7 +76,7 @@ export class Driver {
   readonly #owner: DriverOwner;
   readonly #defer: (callback: () => void) => void;
   readonly #log: Logger;
-  readonly #walDirectory: string;
+  readonly #options: RaftOptions;
   #membership: Membership;
   #isTurnDue = false;
   #isHalted = false;
@@ -96,7 +96,7 @@ export class Driver {
     this.#owner = owner;
     this.#defer = defer;
     this.#log = log;
-    this.#walDirectory = walDirectory(options.directory);
+    this.#options = options;
     this.#membership = membership;
     this.core = new Consensus(settingsOf(identity.raftId, options), stored, random);
     const wake = (): void => this.wake();
@@ -293,7 +293,9 @@ export class Driver {
         this.wake();
         break;
       case 'entries-lost':
-        throw new LostEntriesError(this.#walDirectory);
+        throw new LostEntriesError(walDirectory(this.#options.directory));
+      case 'diverged':
+        throw new DivergedLogError(this.#options.nodeId);
       case 'event':
         if (effect.event.kind !== 'disk-stalled') this.#log.debug('raft event', effect.event);
         else this.#log.warn('raft leader hands over, because its disk is stalled', effect.event);

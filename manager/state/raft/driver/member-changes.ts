@@ -171,13 +171,16 @@ export class MemberChanges {
           'another manager first',
       );
     }
-    const reachable = rest.filter((id) => id === core.settings.id || isReachable(id)).length;
+    const lagging = core.peers.flatMap(({ id, isLagging }) => (isLagging ? id : []));
+    const follows = (id: number): boolean => isReachable(id) && !lagging.includes(id);
+    const reachable = rest.filter((id) => id === core.settings.id || follows(id)).length;
     const quorum = Math.floor(rest.length / 2) + 1;
     if (reachable >= quorum) return;
     throw new ShoalError(
       'failed_precondition',
       `removing node ${member.nodeId} would leave ${rest.length} managers of which ` +
-        `${reachable} can be reached, but ${quorum} are needed; bring the others back first`,
+        `${reachable} can be reached and follow the log, but ${quorum} are needed; ` +
+        'bring the others back first',
     );
   }
 

@@ -17,8 +17,8 @@ import { changeOf, emptyMembership, Membership, membershipOf } from '../membersh
 import { SnapshotStore } from '../snapshot/snapshot-store.ts';
 import type { RaftDeps, RaftOptions, StartMode } from '../types.ts';
 import { mayVoteAfterLoss } from '../wal/after-loss.ts';
-import { CorruptionError, LostEntriesError } from '../wal/failure.ts';
-import { clearLostEntries, hasLostEntries } from '../wal/lost-entries.ts';
+import { CorruptionError, DivergedLogError, LostEntriesError } from '../wal/failure.ts';
+import { clearMark, hasMark } from '../wal/marks.ts';
 import { Wal } from '../wal/wal.ts';
 import type { WalRecord, WalState } from '../wal/wal-state.ts';
 import { soleVoterRecord } from './sole-voter.ts';
@@ -166,10 +166,10 @@ async function restore(
   const reader = await snapshots.read(position);
   try {
     await deps.stateMachine.restore(reader.chunks());
-    const { index, term, confState, membership } = reader.meta;
+    const { index, term, confState, membership, landmarks } = reader.meta;
     const data = Membership.encode(membership ?? emptyMembership);
     const { voters, learners } = confState ?? emptyConfiguration;
-    return { index, term, configuration: { voters, learners }, data };
+    return { index, term, configuration: { voters, learners }, data, landmarks };
   } finally {
     await reader.close();
   }
@@ -221,7 +221,7 @@ export function walDirectory(directory: string): string {
 
 /**
  * Recovers the node, or creates a new member. Rejects with `CorruptionError`, `LostEntriesError`,
- * `WalFailure` or a `ShoalError` that says what to do.
+ * `DivergedLogError`, `WalFailure` or a `ShoalError` that says what to do.
  */
 export async function recoverNode(
   options: RaftOptions,
@@ -238,6 +238,8 @@ export async function recoverNode(
   try {
     if (wasTorn) log.info('raft log ended in an unfinished write, which was cut off');
     const identity = await ensureIdentity(wal, state, options, firstRecord(options, deps, start));
+    const hasDiverged = await hasMark(disk, walOptions.directory, 'diverged');
+    if (hasDiverged && start.mode !== 'recover') throw new DivergedLogError(options.nodeId);
     const store = { disk, cipher, clock, defer };
     const snapshots = await SnapshotStore.open(`${directory}/snapshots`, store);
     if (start.mode === 'bootstrap' && start.state !== undefined) {
@@ -249,7 +251,7 @@ export async function recoverNode(
       found.snapshot === undefined
         ? (identity.known ?? emptyMembership)
         : Membership.decode(found.snapshot.data);
-    const hasLost = await hasLostEntries(disk, walOptions.directory);
+    const hasLost = await hasMark(disk, walOptions.directory, 'lost-entries');
     if (hasLost && start.mode !== 'recover') {
       const configuration = found.snapshot?.configuration ?? emptyConfiguration;
       const remains = { ...found, hardState: state.hardState, membership, configuration };
@@ -261,8 +263,9 @@ export async function recoverNode(
         : found;
     if (hasLost) {
       log.warn('raft log has lost its last entries; the member continues without them', walOptions);
-      await clearLostEntries(disk, walOptions.directory);
+      await clearMark(disk, walOptions.directory, 'lost-entries');
     }
+    if (hasDiverged) await clearMark(disk, walOptions.directory, 'diverged');
     const hardState = state.hardState ?? { term: 0, vote: 0, commit: 0 };
     return { identity, wal, snapshots, stored: { ...loaded, hardState }, membership };
   } catch (error) {

@@ -45,10 +45,12 @@ function memberStatuses({ core, membership, transport }: Driver): MemberStatus[]
     const learner = isLearner(core.configuration, raftId);
     const reachable = transport.isReachable(raftId);
     const matchIndex = core.matchOf(raftId);
-    const isBehind = core.peers.some(({ id, isCaughtUp }) => id === raftId && !isCaughtUp);
+    const { isCaughtUp = true, isLagging = false } =
+      core.peers.find(({ id }) => id === raftId) ?? {};
     const failure = reachable ? undefined : transport.failureOf(raftId);
     const status = { raftId, nodeId, address, learner, reachable, ...(failure && { failure }) };
-    return matchIndex === undefined ? status : { ...status, matchIndex, isBehind };
+    if (matchIndex === undefined) return status;
+    return { ...status, matchIndex, isBehind: !isCaughtUp, isLagging };
   });
 }
 

@@ -206,14 +206,15 @@ export class Snapshotter {
     const startMs = clock.monotonic();
     const { clusterId } = this.#options;
     const confState = confStateOf(configuration);
-    const meta = createSnapshotMeta({ clusterId, index, term, confState, membership });
+    const landmarks = core.log.landmarks.upTo(index);
+    const meta = createSnapshotMeta({ clusterId, index, term, confState, membership, landmarks });
     try {
       this.#snapshotBytes = await snapshots.save(meta, stateMachine.snapshot());
       if (this.#isStopped) return;
       const data = Membership.encode(membership);
       // A member that needs a still newer one makes the core ask again.
       this.#isForced = false;
-      core.snapshotSaved({ index, term, configuration, data });
+      core.snapshotSaved({ index, term, configuration, data, landmarks });
       wake();
       // A snapshot that was received meanwhile is newer.
       if (core.log.snapshot?.index !== index) return;

@@ -56,11 +56,12 @@ function messageOf(header: SnapshotHeader): { message: SnapshotOffer; meta: Snap
     throw new ShoalError('invalid_argument', 'snapshot refused: its header has no message');
   }
   const message = snapshotOffer(header.message, header.from, header.to);
-  const { index, term, configuration, data } = message.snapshot;
+  const { index, term, configuration, data, landmarks = [] } = message.snapshot;
   const membership = Membership.decode(data);
   const confState = confStateOf(configuration);
   const { clusterId } = header;
-  return { message, meta: createSnapshotMeta({ clusterId, index, term, confState, membership }) };
+  const meta = createSnapshotMeta({ clusterId, index, term, confState, membership, landmarks });
+  return { message, meta };
 }
 
 export class SnapshotReceiver {

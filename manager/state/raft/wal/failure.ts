@@ -59,3 +59,22 @@ export class LostEntriesError extends Error {
     super(`the log in ${directory} has lost its last entries`);
   }
 }
+
+/**
+ * The member's committed entries contradict those of a leader. Only an admin can choose between the
+ * two logs, so the member neither votes nor lets its log be replaced.
+ */
+export class DivergedLogError extends Error {
+  override readonly name = 'DivergedLogError';
+
+  constructor(nodeId: string) {
+    super(
+      "its log contradicts the leader's, because a manager has gone back to an earlier disk. The " +
+        'log is kept: it may have the only copy of some changes. To give those up, run "shoal node ' +
+        `demote ${nodeId}" and then "shoal node promote ${nodeId}" on the leader. To give up the ` +
+        'changes that only the other managers have, stop shoald on them, run "shoal swarm init ' +
+        '--force-new-cluster" on this manager, and start them again. Without a leader, take the ' +
+        'second way, on the manager whose state you want to keep',
+    );
+  }
+}

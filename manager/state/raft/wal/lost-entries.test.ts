@@ -7,7 +7,7 @@ import { seededRandom } from '#lib/random';
 import { runs } from '#test/support/runs';
 import { TestCluster } from '../testing/test-cluster.ts';
 import { LostEntriesError } from './failure.ts';
-import { hasLostEntries } from './lost-entries.ts';
+import { hasMark } from './marks.ts';
 import { scanSegment } from './segment-scan.ts';
 import { Wal } from './wal.ts';
 
@@ -75,7 +75,7 @@ describe('a log that has lost its end', () => {
     cluster.crash('n2');
     await assert.rejects(cluster.restart('n2'), LostEntriesError);
     await cluster.start('n2', { mode: 'recover' });
-    assert.equal(await hasLostEntries(cluster.get('n2').disk.mount(), '/raft/wal'), false);
+    assert.equal(await hasMark(cluster.get('n2').disk.mount(), '/raft/wal', 'lost-entries'), false);
   });
 
   it('two members → the other one is elected and sends the entry again', async () => {
@@ -133,7 +133,7 @@ describe('a log that has lost its end', () => {
       // A disk may write the sectors in any order.
       disk.place(path, isCut ? bytes.subarray(0, from) : bytes.fill(0, from, sector + sectorBytes));
       await open();
-      assert.equal(await hasLostEntries(disk.mount(), '/wal'), false);
+      assert.equal(await hasMark(disk.mount(), '/wal', 'lost-entries'), false);
     });
     await fc.assert(property, { seed: 1, numRuns: runs(500) });
   });

@@ -9,7 +9,7 @@ import { WalBatch } from '#proto/gen/shoal';
 import type { Cipher } from '../types.ts';
 import { CorruptionError } from './failure.ts';
 import { batchContext, type SegmentHead } from './frame.ts';
-import { markLostEntries } from './lost-entries.ts';
+import { setMark } from './marks.ts';
 import { isTemporary, segmentNumbers, segmentPath } from './segment-files.ts';
 import { type ScannedBatch, type SegmentScan, scanSegment, wasComplete } from './segment-scan.ts';
 import { emptyWalState, fold, type WalState } from './wal-state.ts';
@@ -182,7 +182,7 @@ export async function recoverWal(deps: RecoveryDeps, directory: string): Promise
     }
     wasTorn = scan.tail === 'torn';
     if (wasTorn && wasComplete(bytes, scan, disk.sectorBytes))
-      await markLostEntries(disk, directory);
+      await setMark(disk, directory, 'lost-entries');
     await rewriteLast(disk, path, bytes, scan);
     if (wasTorn) await cutTail(disk, path, scan.endOffset);
     const sizeBytes = wasTorn ? scan.endOffset : bytes.length;

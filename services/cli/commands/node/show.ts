@@ -21,7 +21,9 @@ function managerStatus({ ManagerStatus, Spec, Status }: NodeJson): string {
   // A manager that has left keeps its role, but is down.
   const waits = Spec.Role === 'manager' && Status.State === 'ready';
   if (ManagerStatus === undefined) return waits ? 'Pending' : '';
-  return ManagerStatus.Leader === true ? 'Leader' : capitalize(ManagerStatus.Reachability);
+  const { Leader, Reachability, CatchingUp } = ManagerStatus;
+  if (Reachability === 'unreachable' && CatchingUp === true) return 'Behind';
+  return Leader === true ? 'Leader' : capitalize(Reachability);
 }
 
 function conditions({ Status }: NodeJson): string {

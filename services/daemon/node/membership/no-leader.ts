@@ -2,7 +2,9 @@
  * Explains why the swarm has no leader: which managers this one reaches, for how long, and how to
  * recover. Requests fail with this text at once instead of timing out. Pure.
  */
+
 import { printable } from '#lib/text/printable';
+import { countsForQuorum } from '#manager/model/voters';
 import type { MemberStatus, RaftStatus } from '#manager/state/raft/types';
 
 /** After this time without a leader, an unreachable majority counts as a lost quorum. */
@@ -23,7 +25,7 @@ function secondsText(ms: number): string {
 }
 
 function isReached(status: RaftStatus, member: MemberStatus): boolean {
-  return member.reachable || member.raftId === status.raftId;
+  return countsForQuorum(member) || member.raftId === status.raftId;
 }
 
 /** The voters that this manager reaches. */

@@ -28,6 +28,7 @@ function setUp() {
     conditions,
     random: seededRandom(1),
     log: nullLogger,
+    isRemoved: async () => false,
     disks: {
       tryWrite: async () => undefined,
       space: async () => ({ ...world, sizeBytes: 1e10, availableBytes: 0, freeInodes: 1e6 }),

@@ -1,7 +1,8 @@
 /**
  * Starts the manager of a node that is a member of the Raft group, also after the manager has
  * stopped. It opens the log again once the disk takes writes. A member that has lost entries joins
- * the group under a new id, because it must not vote as if it still had them.
+ * the group under a new id, because it must not vote as if it still had them. One whose
+ * log contradicts the leader's does so only after an admin has taken it out of the group.
  */
 
 import { Backoff } from '#lib/backoff';
@@ -13,7 +14,7 @@ import type { Logger } from '#lib/log';
 import type { Random } from '#lib/random';
 import { type DiskState, diskCondition } from '#machine/conditions/disk-state';
 import type { NodeConditions } from '#machine/conditions/node-conditions';
-import { LostEntriesError, WalFailure } from '#manager/state/raft/wal/failure';
+import { DivergedLogError, LostEntriesError, WalFailure } from '#manager/state/raft/wal/failure';
 import { nodeCondition } from '#model/node/conditions';
 
 /** Enough for small changes, such as the removal of the service that fills the disk. */
@@ -35,6 +36,8 @@ export interface ManagerResumerDeps {
   restart(): Promise<void>;
   /** Keeps the log on disk until the leader has accepted the new member. */
   rejoin(signal: AbortSignal): Promise<void>;
+  /** Whether another manager says that this member was removed from the group. */
+  isRemoved(signal: AbortSignal): Promise<boolean>;
 }
 
 export class ManagerResumer {
@@ -76,10 +79,12 @@ export class ManagerResumer {
     this.#deps.conditions?.expect('manager', 'manager-stopped');
     const failure = this.#failure;
     if (failure instanceof LostEntriesError) return this.#rejoinOrRestart(failure, signal);
+    if (failure instanceof DivergedLogError) return this.#rejoinIfRemoved(failure, signal);
     if (failure !== undefined) await this.#requireDisk(failure);
     try {
       await this.#restart();
     } catch (error) {
+      if (error instanceof DivergedLogError) return this.#rejoinIfRemoved(error, signal);
       if (!(error instanceof LostEntriesError)) throw error;
       await this.#rejoin(error, signal);
     }
@@ -90,7 +95,8 @@ export class ManagerResumer {
     try {
       await this.#deps.restart();
     } catch (error) {
-      if (error instanceof LostEntriesError) this.failed(error);
+      if (error instanceof LostEntriesError || error instanceof DivergedLogError)
+        this.failed(error);
       if (!isOfDisk(error)) throw error;
       this.failed(error);
       throw this.#stopped('unavailable', 'log not writable', messageOf(error));
@@ -129,6 +135,14 @@ export class ManagerResumer {
       if (!isShoalError(error) && !isOfDisk(error)) throw error;
       throw new ShoalError('unavailable', waiting.message, { cause: error });
     }
+    this.#resumed(failure);
+  }
+
+  /** The node may be promoted again before it has heard of its demotion. */
+  async #rejoinIfRemoved(failure: DivergedLogError, signal: AbortSignal): Promise<void> {
+    const waiting = this.#stopped('unavailable', 'log diverged', failure.message);
+    if (!(await this.#deps.isRemoved(signal))) throw waiting;
+    await this.#deps.rejoin(signal);
     this.#resumed(failure);
   }
 

@@ -118,8 +118,8 @@ export class Model {
   }
 
   #nodeOf(host: Host): NodeJson {
-    const Reachability = this.#isUp(host) ? 'reachable' : 'unreachable';
-    const lag = this.#isBehind(host) ? { CatchingUp: true } : {};
+    const Reachability = this.#isUp(host) && !host.isLagging ? 'reachable' : 'unreachable';
+    const lag = this.#isBehind(host) || host.isLagging ? { CatchingUp: true } : {};
     const ManagerStatus = { Reachability, Leader: host.name === 'm1', ...lag };
     return {
       ID: host.name,

@@ -1,4 +1,5 @@
 /** A few cores for scenarios. The test decides which messages arrive and which disks work. */
+
 import { must } from '#lib/assert';
 import { Consensus } from '../consensus.ts';
 import {
@@ -81,7 +82,8 @@ export class TestMember {
   compact(): Snapshot {
     const { log, configuration } = this.core;
     const { applied: index } = log;
-    const snapshot = { ...log.positionAt(index), configuration, data: noBytes };
+    const landmarks = log.landmarks.upTo(index);
+    const snapshot = { ...log.positionAt(index), configuration, data: noBytes, landmarks };
     const entries = this.disk.entries.filter((entry) => entry.index > index);
     this.disk = { ...this.disk, snapshot, entries };
     this.core.snapshotSaved(snapshot);
