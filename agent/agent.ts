@@ -29,6 +29,7 @@ import { FloatingLoop } from './edge/floating-loop.ts';
 import { DependencyStore } from './secrets/dependency-store.ts';
 import { SavedDependencies } from './secrets/saved-dependencies.ts';
 import type { ManagerAddress } from './session/remotes.ts';
+import { SeenState } from './session/seen-state.ts';
 import { Session, type SessionState } from './session/session.ts';
 import { StartRetries } from './start-retries.ts';
 import { NodeTables } from './tables/tables.ts';
@@ -39,6 +40,7 @@ import { inUseBy } from './task/in-use.ts';
 import { runningTasks } from './task/running-tasks.ts';
 import type { AgentDeps, AgentOptions } from './types.ts';
 import { openBootMarker } from './worker/boot-marker.ts';
+import { removeOrphans } from './worker/orphans.ts';
 import { Reporter } from './worker/reporter.ts';
 import { TaskFile } from './worker/task-file.ts';
 import { type AssignedTask, Worker } from './worker/worker.ts';
@@ -59,6 +61,7 @@ export class Agent {
   readonly #deps: AgentDeps & { readonly runtime: Runtime; readonly volumes: LocalVolumes };
   readonly #stop = new AbortController();
   readonly #session: Session;
+  readonly #seenState: SeenState;
   readonly #orphans: ReconcileLoop;
   readonly #describer: Describer;
   readonly #dependencies: DependencyStore;
@@ -117,8 +120,10 @@ export class Agent {
       stored: () => this.#node?.description,
       onChange: (description) => this.#session.describe(description),
     });
+    this.#seenState = new SeenState(options.dataRoot, deps);
     this.#session = new Session(options, {
       ...deps,
+      seenState: this.#seenState,
       listener: this.#listener(),
       runningTasks: () => runningTasks(deps),
       startingTasks: () => this.#parts?.worker.startingTasks() ?? [],
@@ -173,6 +178,7 @@ export class Agent {
       this.tables.start(),
       this.#describer.readVolumes(),
       this.edge.load(),
+      this.#seenState.load(),
     ]).then(() => this.#floating.load());
     const [abilities] = await Promise.all([
       this.#insist(endMs, () => networks.probe(this.#options)),
@@ -352,6 +358,7 @@ export class Agent {
       tables: this.tables,
       describeNode: () => this.description,
       isRefused: () => this.#session.wasRefused,
+      node: () => (deps.clone?.isSet === true ? undefined : this.#node),
     });
     await this.#dependencies.load();
     worker.start();
@@ -402,27 +409,14 @@ export class Agent {
 
   #applyNode(node: Node): void {
     this.#node = node;
+    if (this.#parts?.worker.dropUnknown() === true) this.#orphans.wake();
     this.#deps.machine.networks.setBlock(node.gatewaySubnet);
     this.#deps.onNode(node);
   }
 
   async #orphanRound(): Promise<number> {
-    const worker = this.#parts?.worker;
-    await worker?.removeOrphans();
-    if (worker?.isComplete === true) await this.#removeStrayFiles(worker);
+    await removeOrphans(this.#parts?.worker, this.#deps);
     return this.#deps.clock.now() + orphanPeriodMs;
-  }
-
-  async #removeStrayFiles(worker: Worker): Promise<void> {
-    const { taskFiles, standalone } = this.#deps.machine;
-    const known = new Set(worker.tasks().map(({ containerId }) => containerId));
-    const isNeeded = (id: string): boolean =>
-      known.has(id) ||
-      standalone.has(id) ||
-      worker.tasks().some(({ containerId }) => containerId === id);
-    await taskFiles.removeStrays(isNeeded).catch((error: unknown) => {
-      this.#deps.log.warn('the files of a former task were not removed', { err: explain(error) });
-    });
   }
 
   #makeTables(): NodeTables {

@@ -79,7 +79,7 @@ const managerWeight = 10;
 
 export interface LeaderDeps
   extends RandomLoopDeps,
-    Pick<DispatcherDeps, 'readTcpTable' | 'isMachineUp'>,
+    Pick<DispatcherDeps, 'readTcpTable' | 'isMachineUp' | 'isChosenState'>,
     Pick<BackupKeeperDeps, 'answersInTunnel'>,
     Pick<NetworkTablesDeps, 'ownGatewayTable'> {
   /** `HOST:PORT` of this manager. */

@@ -117,6 +117,8 @@ export class Manager {
   #leader: Leader | undefined;
   /** Set once the leader's parts have started: calls from agents are refused until then. */
   #serving: Leader | undefined;
+  /** From a restore or `--force-new-cluster` until this manager first leads. */
+  #isChosenState = false;
   /** The last gain or loss of leadership; the next one waits until it is done. */
   #transition: Promise<void> = Promise.resolve();
   #unsubscribe: () => void = () => {};
@@ -203,6 +205,7 @@ export class Manager {
   }
 
   async start(mode: StartMode): Promise<void> {
+    this.#isChosenState = mode.mode === 'recover' || 'state' in mode;
     await this.raft.start(mode);
     this.#unsubscribe = this.raft.onLeadership(({ isLeader }) => this.#leadershipChanged(isLeader));
   }
@@ -391,8 +394,10 @@ export class Manager {
       nodeCalls: this.#nodeCalls,
       advertiseAddr: this.#options.address,
       bootId: this.#options.bootId,
+      isChosenState: this.#isChosenState,
       ...this.#controlCalls,
     };
+    this.#isChosenState = false;
     return new Leader(this.#options.nodeId, deps);
   }
 }

@@ -2,12 +2,14 @@
  * One registration from its first message to its end: the session stream, the heartbeats and the
  * assignments stream of one connection. When one of them fails, all three end.
  */
+
 import type { Clock } from '#lib/clock';
 import { ShoalError } from '#lib/errors';
 import type { Logger } from '#lib/log';
 import { abortable, ignoreRejection, Wakeup, withEither } from '#lib/signal';
 import type { NodeDescription, SessionMessage, SessionRequest } from '#proto/gen/swarm';
 import { Heartbeats } from './heartbeats.ts';
+import type { SeenState } from './seen-state.ts';
 import { AssignmentSequence } from './sequence.ts';
 import type { DispatcherClient, SessionListener } from './types.ts';
 
@@ -32,6 +34,7 @@ export interface RegistrationDeps {
   readonly startingTasks?: (() => readonly string[]) | undefined;
   /** The tasks whose containers ran when they were last seen. */
   readonly startedTasks?: (() => readonly string[]) | undefined;
+  readonly seenState?: SeenState | undefined;
   onSessionMessage(message: SessionMessage): void;
 }
 
@@ -134,7 +137,7 @@ export class Registration {
 
   /** Registers the node, or sends its new description within the existing session. */
   async #openSession(
-    tasks: Omit<SessionRequest, 'description' | 'sessionId'> = {
+    tasks: Omit<SessionRequest, 'description' | 'sessionId' | 'seenState'> = {
       running: undefined,
       startingTaskIds: [],
       startedTaskIds: [],
@@ -148,7 +151,8 @@ export class Registration {
     );
     const deadline = clock.schedule(registerDeadlineMs + queueMs, () => own.abort(late));
     const description = this.#describe();
-    const request = { description, sessionId: this.#sessionId, ...tasks };
+    const seenState = this.#deps.seenState?.mark;
+    const request = { description, sessionId: this.#sessionId, seenState, ...tasks };
     const signal = AbortSignal.any([this.#end.signal, own.signal]);
     const messages = client.session(request, { signal })[Symbol.asyncIterator]();
     try {
@@ -201,6 +205,7 @@ export class Registration {
       for await (const message of stream) {
         isGap = !sequence.accept(message);
         if (isGap) break;
+        this.#deps.seenState?.note(message.state);
         // A slow disk must not delay the search for the next leader.
         await abortable(this.#deps.listener.onAssignments(message), this.#end.signal);
         gaps = 0;

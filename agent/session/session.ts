@@ -45,7 +45,10 @@ export interface SessionOptions {
 }
 
 export interface SessionDeps
-  extends Pick<RegistrationDeps, 'listener' | 'runningTasks' | 'startingTasks' | 'startedTasks'> {
+  extends Pick<
+    RegistrationDeps,
+    'listener' | 'runningTasks' | 'startingTasks' | 'startedTasks' | 'seenState'
+  > {
   readonly connect: Connect;
   readonly clone?: CloneState;
   readonly clock: Clock;
@@ -188,6 +191,7 @@ export class Session {
   async stop(): Promise<void> {
     this.#stop.abort(new ShoalError('cancelled', 'the agent stops'));
     await this.#loop;
+    await this.#deps.seenState?.flush();
     if (this.#state.manager !== undefined) this.#disconnected('the agent has ended the session');
   }
 

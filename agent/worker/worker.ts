@@ -10,8 +10,9 @@ import { abortable } from '#lib/signal';
 import type { NodeTask } from '#machine/network/table-source';
 import { isActive, isTerminal, observedState } from '#model/base/task-state';
 import { carriesFiles } from '#model/files/carried';
+import { hasSeenLaterState } from '#model/node/later-state';
 import { firstTaskIdOf } from '#model/volumes/anonymous';
-import type { AssignmentsMessage, Config, Secret, Task, TaskStatus } from '#proto/gen/swarm';
+import type { AssignmentsMessage, Config, Node, Secret, Task, TaskStatus } from '#proto/gen/swarm';
 import {
   AssignmentChangeAssignmentAction,
   AssignmentsMessageType,
@@ -29,6 +30,7 @@ import type { Reporter } from './reporter.ts';
 import { Runner, type RunnerDeps } from './runner.ts';
 import type { TaskFile } from './task-file.ts';
 import type { StoredTask, TaskChange } from './task-record.ts';
+import { UnknownTasks } from './unknown-tasks.ts';
 import { mayHaveFiles, WrittenFiles, type WrittenFilesDeps } from './written-files.ts';
 
 /**
@@ -44,6 +46,8 @@ export const saveRetryMs = 2_000;
 const saveWaitMsMax = 5_000;
 /** A volume refuses files while it moves or its disk is full, and both take a while. */
 const restoreRetryMs = 10_000;
+/** How often a task looks whether an unknown task still has its data. */
+const unknownRetryMs = 1_000;
 
 type OwnRunnerDeps =
   'executor' | 'awaitsManagers' | 'restartAtMs' | 'startAtMs' | 'onStatus' | 'onForgotten';
@@ -61,6 +65,8 @@ export interface WorkerDeps
   readonly dependencies: DependencyStore;
   /** Whether managers refuse this node, for example because it was removed. */
   readonly isRefused: () => boolean;
+  /** This node as the leader has last described it. A clone has none. */
+  readonly node?: () => Node | undefined;
   /** Called on a bug: the process must not continue. */
   readonly onBroken: (error: unknown) => void;
 }
@@ -76,6 +82,7 @@ export class Worker {
   readonly #written: WrittenFiles;
   readonly #folders: FolderWatch;
   readonly #listeners: ListenerWatch;
+  readonly #unknown = new UnknownTasks();
   #isStopped = false;
   /** Whether a manager has sent all tasks of this node. Only then can orphans be recognized. */
   #isComplete = false;
@@ -149,6 +156,22 @@ export class Worker {
     return this.#isComplete;
   }
 
+  /** Whether a container without a task is certainly unwanted. */
+  get knowsOrphans(): boolean {
+    return this.#isComplete && !this.#keepsUnknown;
+  }
+
+  get #keepsUnknown(): boolean {
+    return hasSeenLaterState(this.#deps.node?.());
+  }
+
+  /** Removes the tasks that were kept for an admin's decision, once that is made. */
+  dropUnknown(): boolean {
+    const ids = this.#keepsUnknown ? [] : this.#unknown.ids;
+    for (const taskId of ids) void this.#remove(taskId);
+    return ids.length > 0;
+  }
+
   tasks(): readonly AssignedTask[] {
     return [...this.#runners.values()].map(({ task, status }) => ({
       task,
@@ -186,7 +209,7 @@ export class Worker {
    * complete assignment, because until then the task may only be unknown.
    */
   async removeOrphans(): Promise<void> {
-    if (!this.#isComplete) return;
+    if (!this.knowsOrphans) return;
     const found = await this.#deps.containers.containersByTask();
     const orphans = found.filter(({ taskId }) => !this.#runners.has(taskId));
     await Promise.all(
@@ -253,9 +276,10 @@ export class Worker {
       new Set([...needed, ...ids(listed.map((assignment) => assignment?.secret))]),
       new Set([...needed, ...ids(listed.map((assignment) => assignment?.config))]),
     );
-    return [...this.#runners.keys()]
-      .filter((taskId) => !tasks.has(taskId))
-      .map((taskId) => this.#remove(taskId));
+    const unlisted = [...this.#runners.values()].filter(({ task }) => !tasks.has(task.id));
+    if (!this.#keepsUnknown) return unlisted.map(({ task }) => this.#remove(task.id));
+    for (const runner of unlisted) this.#unknown.add(runner);
+    return [];
   }
 
   #applyDependency(
@@ -275,6 +299,7 @@ export class Worker {
   }
 
   #assign(task: Task): Promise<void> {
+    this.#unknown.delete(task.id);
     const runner = this.#runners.get(task.id);
     if (runner === undefined) {
       this.#startRunner({ task, status: undefined, isRemoved: false });
@@ -299,7 +324,7 @@ export class Worker {
       executor: this.#deps.executorOf(task),
       awaitsManagers: () => this.#managersDueMs !== undefined && !this.#deps.isRefused(),
       restartAtMs: () => (this.#mayBeRetired ? undefined : this.#managersDueMs),
-      startAtMs: () => this.#startAtMs(),
+      startAtMs: () => this.#startAtMs(task),
       onStatus: (taskId, changed) => this.#saveStatus(taskId, changed),
       onForgotten: (taskId) => this.#forget(taskId),
     });
@@ -322,8 +347,10 @@ export class Worker {
   }
 
   /** Saved tasks wait for the managers. No task starts while it may be retired. */
-  #startAtMs(): number {
-    if (this.#mayBeRetired) return this.#deps.clock.monotonic() + managersWaitMs;
+  #startAtMs(task: Task): number {
+    const { clock, node } = this.#deps;
+    if (this.#mayBeRetired) return clock.monotonic() + managersWaitMs;
+    if (this.#unknown.blocks(task, node?.())) return clock.monotonic() + unknownRetryMs;
     return this.#managersDueMs ?? 0;
   }
 
@@ -350,6 +377,7 @@ export class Worker {
     this.#retryHeirsOf(this.#runners.get(taskId));
     if (carriesFiles(this.#runners.get(taskId)?.task.spec)) this.#files.wake();
     this.#runners.delete(taskId);
+    this.#unknown.delete(taskId);
     this.#statuses.forget(taskId);
     void this.#save({ kind: 'forget', taskId });
   }

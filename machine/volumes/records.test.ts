@@ -1,7 +1,7 @@
 /** Volumes whose record is damaged, and volumes that a task expects but does not find. */
 
 import assert from 'node:assert/strict';
-import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -85,6 +85,13 @@ test('a damaged volume without files, which may be a share → not mounted, but 
   await assert.rejects(volumes.hold(['other']), /volume other is damaged/);
   await volumes.remove('other', []);
   assert.deepEqual([await volumes.find('other'), conditions.all], [undefined, []]);
+});
+
+test('an expected volume has left a moved copy → the advice keeps the newest data', async (t) => {
+  const { volumes, folder } = await open(t);
+  await rename(folder, `${folder}.moved-20270110-110000`);
+  const message = /^(?!.*(restore|empty)).*was moved to another node.*"shoal volume use db /;
+  await assert.rejects(volumes.provide(request('db'), expected), { message });
 });
 
 for (const lost of ['.', '_data']) {

@@ -2,6 +2,7 @@
  * The local volumes of this node: a directory each, with the data and a small metadata file. The
  * directories are authoritative; nothing is cached.
  */
+
 import { join } from 'node:path';
 import type { Clock } from '#lib/clock';
 import type { Disk } from '#lib/disk/disk';
@@ -20,6 +21,7 @@ import { FileSystems, type FileSystemsDeps } from './file-systems.ts';
 import { Fillings, fillingDirectory } from './fillings.ts';
 import { type VolumeAccess, VolumeGate } from './gate.ts';
 import { VolumeLinks } from './links.ts';
+import { missingData } from './missing-data.ts';
 import { dataDirectory, namePattern, type Volume, VolumeRecords } from './records.ts';
 import { type Removal, Removals } from './removals.ts';
 import {
@@ -233,11 +235,8 @@ export class LocalVolumes {
       this.#changed();
       throw new ShoalError('unavailable', `volume ${name} was removed: waiting for the leader`);
     }
-    throw new ShoalError(
-      'failed_precondition',
-      `volume ${name} had the data of this replica, but ${join(this.#directory, name, dataDirectory)} is missing: ` +
-        `put it back, run "shoal backup restore ${name}" if it has a backup, or run "docker volume create ${name}" on the node to start with an empty volume`,
-    );
+    const names = present === undefined ? await this.#disk.list(this.#directory) : [];
+    throw missingData(name, join(this.#directory, name, dataDirectory), names);
   }
 
   /** Files in the volume's own directory show that it has no file system, even without a record. */

@@ -5,12 +5,13 @@ import { type Labels, settings } from '../settings/table.ts';
 /** Updates of Debian and Ubuntu create this file if they take effect only after a reboot. */
 export const rebootRequiredFile = '/run/reboot-required';
 
-/** These labels belong to a drain or a reboot of a node, so its successor does not get them. */
+/** These labels describe a passing state of a node, such as a drain, so its successor does not get them. */
 export const upkeepLabels: readonly string[] = [
   settings.volumesDrain.name,
   settings.reboot.name,
   settings.handOver.name,
   settings.edgeHealth.name,
+  settings.laterState.name,
 ];
 
 export type RebootMark =

@@ -6,6 +6,9 @@ export const problemKinds = {
   'no-leader':
     'the managers have lost their quorum. The other listed problems are the last known ones',
   'no-spare-manager': 'the swarm loses its quorum if one more manager fails',
+  'state-went-back':
+    'nodes have seen a [later state](managers.md#a-disk-that-goes-back) than the managers have. It ' +
+    'is listed until you have decided about their containers',
   'node-down': 'the leader receives no heartbeats from the node',
   'link-cut': 'the node counts as down because the leader does not reach it, but another node does',
   'packet-loss':

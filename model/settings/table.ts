@@ -47,6 +47,7 @@ const userns = rowsOf('user namespace', 'operator', 'container');
 const hostAccess = rowsOf('host access', 'admin', 'container');
 const images = rowsOf('images', 'admin', 'node');
 const reboots = rowsOf('reboots', 'admin', 'node');
+const lostState = rowsOf('lost state', 'admin', 'node');
 const balancers = rowsOf('balancers', 'admin', 'node');
 const versions = rowsOf('versions', 'shoal', 'secret', 'config');
 
@@ -353,6 +354,9 @@ export const settings = {
   handOver: reboots('shoal.reboot.hand-over', word('true', 'false'), {
     initial: 'false',
     help: 'Whether primaries stop before the other tasks of the node. "shoal node reboot" sets and removes it',
+  }),
+  laterState: lostState('shoal.later-state', word('seen'), {
+    help: 'The node keeps the containers that the managers do not know. The leader sets it if its state has gone back, and you remove it',
   }),
   edgeHealth: balancers('shoal.edge.health', word('pass', 'fail'), {
     initial: 'pass',

@@ -23,6 +23,7 @@ const kinds = {
   'shoal.confirmed-protections': { hasEvents: false },
   'shoal.deployment': { isPublic: true, hasEvents: true },
   'shoal.image-tag': { hasEvents: false },
+  'shoal.lineage': { hasEvents: false },
   'shoal.login-provider': { hasEvents: false },
   'shoal.followed-stack': { hasEvents: false },
   'shoal.node-outage': { hasEvents: false },

@@ -7216,11 +7216,49 @@ export interface SessionRequest {
   readonly startingTaskIds: readonly string[];
   /** Shoal only, and only without `running`. The tasks whose containers ran when they were last seen. */
   readonly startedTaskIds: readonly string[];
+  /** Shoal only. The `state` of the node's last assignments. */
+  readonly seenState: StateMark | undefined;
 }
 export declare const SessionRequest: MessageType<SessionRequest>;
 export declare function createSessionRequest(init?: Partial<SessionRequest>): SessionRequest;
 export declare function readSessionRequest(reader: Reader, end: number): SessionRequest;
 export declare function writeSessionRequest(message: SessionRequest, writer: Writer): Writer;
+
+/** Shoal only. Names a committed state of the swarm, so that a leader can tell whether its own state continues that one. */
+export interface StateMark {
+  /** These two are from the `StateLineage` of that state. */
+  readonly generation: number;
+  readonly epochId: string;
+  /** The version of the store. */
+  readonly version: number;
+}
+export declare const StateMark: MessageType<StateMark>;
+export declare function createStateMark(init?: Partial<StateMark>): StateMark;
+export declare function readStateMark(reader: Reader, end: number): StateMark;
+export declare function writeStateMark(message: StateMark, writer: Writer): Writer;
+
+/** Shoal only. The stored record of the leaders through which the state has passed. */
+export interface StateLineage {
+  /** Rises when an admin chooses a state. What nodes have seen before that does not count. */
+  readonly generation: number;
+  /** The latest ones of this generation, oldest first. */
+  readonly epochs: readonly StateLineageEpoch[];
+}
+export declare const StateLineage: MessageType<StateLineage>;
+export declare function createStateLineage(init?: Partial<StateLineage>): StateLineage;
+export declare function readStateLineage(reader: Reader, end: number): StateLineage;
+export declare function writeStateLineage(message: StateLineage, writer: Writer): Writer;
+
+export interface StateLineageEpoch {
+  /** Random, because the terms of Raft repeat after a disk has gone back. */
+  readonly id: string;
+  /** The last version of the epoch before it. */
+  readonly afterVersion: number;
+}
+export declare const StateLineageEpoch: MessageType<StateLineageEpoch>;
+export declare function createStateLineageEpoch(init?: Partial<StateLineageEpoch>): StateLineageEpoch;
+export declare function readStateLineageEpoch(reader: Reader, end: number): StateLineageEpoch;
+export declare function writeStateLineageEpoch(message: StateLineageEpoch, writer: Writer): Writer;
 
 /** The tasks whose containers run on a node. */
 export interface RunningTasks {
@@ -7398,6 +7436,8 @@ export interface AssignmentsMessage {
   readonly resultsIn: string;
   /** Apply in the order secrets, configs, tasks, volumes, so that tasks find what they refer to. */
   readonly changes: readonly AssignmentChange[];
+  /** Shoal only. The state from which the message was made. */
+  readonly state: StateMark | undefined;
 }
 export declare const AssignmentsMessage: MessageType<AssignmentsMessage>;
 export declare function createAssignmentsMessage(init?: Partial<AssignmentsMessage>): AssignmentsMessage;

@@ -20277,7 +20277,7 @@ export function readTakeoverResults(r, end) {
 export const TakeoverResults = /* @__PURE__ */ messageType('docker.swarmkit.v1.TakeoverResults', createTakeoverResults, writeTakeoverResults, readTakeoverResults);
 
 export function createSessionRequest(init) {
-  return { description: undefined, sessionId: '', running: undefined, startingTaskIds: emptyList, startedTaskIds: emptyList, ...init };
+  return { description: undefined, sessionId: '', running: undefined, startingTaskIds: emptyList, startedTaskIds: emptyList, seenState: undefined, ...init };
 }
 export function writeSessionRequest(m, w) {
   if (m.description !== undefined) writeNodeDescription(m.description, w.uint32(10).fork()).ldelim();
@@ -20285,6 +20285,7 @@ export function writeSessionRequest(m, w) {
   if (m.running !== undefined) writeRunningTasks(m.running, w.uint32(8002).fork()).ldelim();
   if (m.startingTaskIds !== emptyList) for (const v of m.startingTaskIds) w.uint32(8010).string(v);
   if (m.startedTaskIds !== emptyList) for (const v of m.startedTaskIds) w.uint32(8018).string(v);
+  if (m.seenState !== undefined) writeStateMark(m.seenState, w.uint32(8026).fork()).ldelim();
   return w;
 }
 export function readSessionRequest(r, end) {
@@ -20312,6 +20313,10 @@ export function readSessionRequest(r, end) {
         m.startedTaskIds = withElement(m.startedTaskIds, r.string());
         break;
       }
+      case 1003: {
+        m.seenState = readStateMark(r, readEnd(r));
+        break;
+      }
       default:
         r.skipType(tag & 7);
     }
@@ -20319,6 +20324,98 @@ export function readSessionRequest(r, end) {
   return m;
 }
 export const SessionRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.SessionRequest', createSessionRequest, writeSessionRequest, readSessionRequest);
+
+export function createStateMark(init) {
+  return { generation: 0, epochId: '', version: 0, ...init };
+}
+export function writeStateMark(m, w) {
+  if (m.generation !== 0) writeUint64(w.uint32(8), m.generation);
+  if (m.epochId !== '') w.uint32(18).string(m.epochId);
+  if (m.version !== 0) writeUint64(w.uint32(24), m.version);
+  return w;
+}
+export function readStateMark(r, end) {
+  const m = createStateMark();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.generation = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.epochId = r.string();
+        break;
+      }
+      case 3: {
+        m.version = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StateMark = /* @__PURE__ */ messageType('docker.swarmkit.v1.StateMark', createStateMark, writeStateMark, readStateMark);
+
+export function createStateLineage(init) {
+  return { generation: 0, epochs: emptyList, ...init };
+}
+export function writeStateLineage(m, w) {
+  if (m.generation !== 0) writeUint64(w.uint32(8), m.generation);
+  if (m.epochs !== emptyList) for (const v of m.epochs) writeStateLineageEpoch(v, w.uint32(18).fork()).ldelim();
+  return w;
+}
+export function readStateLineage(r, end) {
+  const m = createStateLineage();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.generation = readUint64(r);
+        break;
+      }
+      case 2: {
+        m.epochs = withElement(m.epochs, readStateLineageEpoch(r, readEnd(r)));
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StateLineage = /* @__PURE__ */ messageType('docker.swarmkit.v1.StateLineage', createStateLineage, writeStateLineage, readStateLineage);
+
+export function createStateLineageEpoch(init) {
+  return { id: '', afterVersion: 0, ...init };
+}
+export function writeStateLineageEpoch(m, w) {
+  if (m.id !== '') w.uint32(10).string(m.id);
+  if (m.afterVersion !== 0) writeUint64(w.uint32(16), m.afterVersion);
+  return w;
+}
+export function readStateLineageEpoch(r, end) {
+  const m = createStateLineageEpoch();
+  while (r.pos < end) {
+    const tag = r.uint32();
+    switch (tag >>> 3) {
+      case 1: {
+        m.id = r.string();
+        break;
+      }
+      case 2: {
+        m.afterVersion = readUint64(r);
+        break;
+      }
+      default:
+        r.skipType(tag & 7);
+    }
+  }
+  return m;
+}
+export const StateLineageEpoch = /* @__PURE__ */ messageType('docker.swarmkit.v1.StateLineage.Epoch', createStateLineageEpoch, writeStateLineageEpoch, readStateLineageEpoch);
 
 export function createRunningTasks(init) {
   return { ids: emptyList, ...init };
@@ -20799,13 +20896,14 @@ export function readAssignmentsRequest(r, end) {
 export const AssignmentsRequest = /* @__PURE__ */ messageType('docker.swarmkit.v1.AssignmentsRequest', createAssignmentsRequest, writeAssignmentsRequest, readAssignmentsRequest);
 
 export function createAssignmentsMessage(init) {
-  return { type: 0, appliesTo: '', resultsIn: '', changes: emptyList, ...init };
+  return { type: 0, appliesTo: '', resultsIn: '', changes: emptyList, state: undefined, ...init };
 }
 export function writeAssignmentsMessage(m, w) {
   if (m.type !== 0) w.uint32(8).int32(m.type);
   if (m.appliesTo !== '') w.uint32(18).string(m.appliesTo);
   if (m.resultsIn !== '') w.uint32(26).string(m.resultsIn);
   if (m.changes !== emptyList) for (const v of m.changes) writeAssignmentChange(v, w.uint32(34).fork()).ldelim();
+  if (m.state !== undefined) writeStateMark(m.state, w.uint32(8002).fork()).ldelim();
   return w;
 }
 export function readAssignmentsMessage(r, end) {
@@ -20827,6 +20925,10 @@ export function readAssignmentsMessage(r, end) {
       }
       case 4: {
         m.changes = withElement(m.changes, readAssignmentChange(r, readEnd(r)));
+        break;
+      }
+      case 1000: {
+        m.state = readStateMark(r, readEnd(r));
         break;
       }
       default:

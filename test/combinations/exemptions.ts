@@ -104,6 +104,7 @@ export const exemptions: Readonly<Record<string, readonly (keyof typeof settings
     'reboot',
     'handOver',
     'edgeHealth',
+    'laterState',
     'imageTags',
     'versionOf',
   ],

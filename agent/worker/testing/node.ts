@@ -14,7 +14,7 @@ import { plainRecord } from '#machine/containers/standalone/testing/records';
 import { TaskFiles } from '#machine/containers/task-files';
 import { openGate } from '#machine/images/signatures/testing/open-gate';
 import { LocalVolumes } from '#machine/volumes/volumes';
-import type { AssignmentChange, Task } from '#proto/gen/swarm';
+import type { AssignmentChange, Node as SwarmNode, Task } from '#proto/gen/swarm';
 import {
   AssignmentChangeAssignmentAction,
   AssignmentsMessageType,
@@ -92,6 +92,8 @@ export class Node {
   users = new OneOffUsers();
   /** Whether managers refuse the node. */
   isRefused = false;
+  /** The node as the leader describes it. */
+  described: SwarmNode | undefined;
   /** All lines of the log. */
   readonly log: string[] = [];
   /** All statuses reported to managers, in order. */
@@ -237,6 +239,7 @@ export class Node {
     this.#worker = new Worker({
       ...shared,
       ...parts,
+      node: () => this.described,
       volumes,
       disk,
       describeNode: executorDeps.describeNode,

@@ -2,6 +2,7 @@
 
 import { sha256Hex } from '#lib/sha256';
 import { stackCopies } from '#manager/model/stack-copies';
+import { lineages } from '#manager/nodes/dispatcher/lineage';
 import type { ReadTx } from '#manager/state/store/types';
 import { aheadMsMax } from '#manager/tasks/cron/decide';
 import { alertFailures, alertLedgers } from '#model/alerts/records';
@@ -25,7 +26,7 @@ export type Digests = Pick<BackupTarget, 'stateDigest' | 'ownersDigest'>;
 /** These need no new backup. Backups change most of them; one that fails becomes a problem. */
 const bookkeepingKinds = [
   ...[backupTargets, savedImages, trackedVolumes, volumeOperations, nodeOutages],
-  ...[problemRecords, alertLedgers, alertFailures, roleChanges, stackCopies],
+  ...[problemRecords, alertLedgers, alertFailures, roleChanges, stackCopies, lineages],
 ].map(({ kind }) => kind);
 
 function versionsOf(objects: readonly { id: string; meta: Meta | undefined }[]): string[] {

@@ -47,6 +47,8 @@ export interface Diagnosis {
   readonly needsAction: boolean;
   readonly reason: string;
   readonly refusals?: readonly ServiceProblemRefusal[];
+  /** For a wait for data: the first hint gives up nothing. */
+  readonly isRemedySafe?: boolean;
   readonly hints?: readonly Hint[];
   /** The service that the task waits for, if that exists. */
   readonly awaited?: Service | undefined;
@@ -62,7 +64,7 @@ export function serviceName({ service }: Scope): string {
 }
 
 /** The name that commands accept: the host name, or the id if that is not unique. */
-export function nodeName({ view }: Scope, { id, description }: Node): string {
+export function nodeName({ view }: Pick<Scope, 'view'>, { id, description }: Node): string {
   const name = description?.hostname ?? '';
   const isUnique = view.node.where('name', name.toLowerCase()).length === 1;
   return isUnique && !name.startsWith('-') ? name : id;

@@ -35,6 +35,11 @@ export function explainVolume(
   const note = nodeOutages.get(view, nodeId)?.notes[name];
   const whole = note === undefined ? reason : `${reason}; ${note}`;
   const diagnosis = { kind: 'volume', needsAction: true, reason: whole, refusals } as const;
+  const moved = place && homes.movedTo(place);
+  if (place && moved) {
+    const text = `Continue with the newest data, on ${hostnameOf(moved)}`;
+    return { ...diagnosis, hints: [useHint(scope, text, place, moved)], isRemedySafe: true };
+  }
   if (place && heir) return { ...diagnosis, hints: [...hints, ...heirHints(scope, place, heir)] };
   const move = hint(
     'Move the volume to a node that can run the task',

@@ -21,6 +21,7 @@ import { type Node, NodeRole, NodeStatusState, ProblemSeverity } from '#proto/ge
 import { judgeCertificate } from './certificates.ts';
 import { judgeClearText } from './clear-text.ts';
 import { diskFaultOf, judgeConditions } from './conditions.ts';
+import { judgeLaterState } from './later-state.ts';
 import type { Unsteadiness } from './losses.ts';
 import { judgePaths, type PathFacts } from './paths.ts';
 import {
@@ -261,6 +262,7 @@ export function judgeNodes(facts: NodeFacts): Symptom[] {
     ...presence,
     ...voters.flatMap((voter) => judgeLag(view, voter)),
     ...judgeMajority(voters),
+    ...judgeLaterState(view),
     ...judgeConditions(view, present),
     ...judgePaths(facts, present),
     ...present.flatMap((node) => judgeCertificate(node, expiryMs, nowMs)),

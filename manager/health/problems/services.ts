@@ -186,8 +186,9 @@ function explainHint(scope: Scope): Hint {
   return hint('See all reasons', 'service', 'explain', serviceName(scope));
 }
 
-/** The remedies of a wait for data can lose that data, so none of them is the command to copy. */
-function dataHint(scope: Scope, { hints = [] }: Diagnosis): Hint {
+/** The remedies of a wait for data can lose that data, so only a safe one is the command to copy. */
+function dataHint(scope: Scope, { hints = [], isRemedySafe }: Diagnosis): Hint {
+  if (isRemedySafe && hints[0]) return hints[0];
   const explain = explainHint(scope);
   // The cause says when the leader recovers the volume, or why it cannot.
   if (recoveryPolicyOf(scope.service.spec)) return explain;

@@ -8,12 +8,11 @@ import type { Clock, Timer } from '#lib/clock';
 import { addCount } from '#lib/collections';
 import { explain, isShoalError, ShoalError } from '#lib/errors';
 import { newId } from '#lib/ids';
-import type { Random } from '#lib/random';
 import { answerEach } from '#lib/rpc/repeated-call';
 import { serverKeepalive } from '#lib/rpc/server';
 import type { CallContext, Handlers, Peer } from '#lib/rpc/types';
 import { tooOldRefusal } from '#manager/model/too-old';
-import type { Commit, Store, WriteTx } from '#manager/state/store/types';
+import type { Commit, WriteTx } from '#manager/state/store/types';
 import { heartbeatsPerStream, restartMsMax } from '#model/base/limits';
 import { durationOfMs, msOfDuration } from '#model/base/time';
 import { formerHeartbeatMs, heartbeatSettingMs } from '#model/cluster/heartbeat';
@@ -38,6 +37,7 @@ import { type Claim, Clones, type ClonesOptions, setClones } from './clones.ts';
 import { DownNodes } from './down-nodes.ts';
 import { Handover, type HandoverDeps } from './handover.ts';
 import { daemonWaitMs, handoverGraceMs, heartbeatPeriodMs, missesBeforeProbe } from './limits.ts';
+import { Lineage, type LineageDeps } from './lineage.ts';
 import { Liveness } from './liveness.ts';
 import { Machines, type MachinesDeps } from './machines.ts';
 import {
@@ -59,10 +59,8 @@ import { Registrations } from './registrations.ts';
 import { fingerprint, Session, sessionMessage } from './session.ts';
 import { StatusBatch, statusesOf } from './status-batch.ts';
 
-export interface DispatcherDeps extends MachinesDeps {
-  readonly store: Store;
+export interface DispatcherDeps extends MachinesDeps, LineageDeps {
   readonly clock: Clock;
-  readonly random: Random;
   /** `readIndex` resolves when a majority has confirmed that this manager leads. */
   readonly raft: { readIndex(signal: AbortSignal): Promise<void> };
   /** `HOST:PORT` of this manager. */
@@ -92,6 +90,7 @@ export class Dispatcher {
   readonly #statuses: StatusBatch;
   readonly #down: DownNodes;
   readonly #machines: Machines;
+  readonly #lineage: Lineage;
   /** By node: the number of its registrations that wait for their commit. */
   readonly #registering = new Map<string, number>();
   #cluster: Cluster | undefined;
@@ -103,6 +102,7 @@ export class Dispatcher {
     this.#deps = deps;
     this.#nodeId = options.nodeId;
     this.#machines = new Machines(deps);
+    this.#lineage = new Lineage(deps);
     this.#clones = new Clones(options);
     this.#liveness = new Liveness(deps.clock.monotonic());
     this.#down = new DownNodes({
@@ -358,6 +358,7 @@ export class Dispatcher {
         this.#clones.admit(mustGetNode(tx, nodeId), claim, clock.monotonic());
         const isSame = isKnown && isRegistered(tx, nodeId, request.description, address);
         if (!isSame) registerNode(tx, nodeId, request.description, address);
+        this.#lineage.check(tx, nodeId, request.seenState, clock.now());
         return settle(tx);
       });
       while (hasMore) hasMore = await store.update(settle);
@@ -460,13 +461,14 @@ export class Dispatcher {
     request: AssignmentsRequest,
     context: CallContext,
   ): AsyncGenerator<AssignmentsMessage> {
-    const session = this.#sessionOf(request.sessionId, context);
-    const stream = session.assignmentsStream.open(context.signal);
+    const { nodeId, assignments, assignmentsStream } = this.#sessionOf(request.sessionId, context);
+    const stream = assignmentsStream.open(context.signal);
     const { store } = this.#deps;
+    const marked = (message: AssignmentsMessage) => ({ ...message, state: this.#lineage.mark });
     try {
-      yield session.assignments.complete(store.view.task.where('node', session.nodeId), store.view);
+      yield marked(assignments.complete(store.view.task.where('node', nodeId), store.view));
       while (!stream.isEnded) {
-        if (session.assignments.hasChanges) yield* session.assignments.incremental(store.view);
+        if (assignments.hasChanges) yield* assignments.incremental(store.view).map(marked);
         else await stream.wait();
       }
       stream.throwIfFailed();

@@ -35,6 +35,8 @@ async function takeOver(nodes: number, deps: Partial<DispatcherDeps> = {}) {
 test('handover: a large cluster → a worker that returns in time costs no commit', async () => {
   const { clock, store, session, states } = await takeOver(500);
   assert.deepEqual(states('manager', 'engine', 'w0'), [UNKNOWN, UNKNOWN, READY]);
+  // The first session of a leader stores its lineage.
+  await first(session(hello, context('w2')));
   const { version } = store;
   await clock.advanceAsync(2_900);
   await first(session(hello, context('w0')));

@@ -25,6 +25,7 @@ import { awaitedFolder, type Folder, folderOf } from './folders.ts';
 import { Heirs } from './heirs.ts';
 import { homeOf, type MountedVolume, mayHaveData, type NodeLookup, volumesOf } from './places.ts';
 import { allRecords, currentRecord, isSlot, replicaOf, storedRecord, tasksOf } from './records.ts';
+import { unknownMoveOf } from './unknown-move.ts';
 
 /** A replica that has data in a volume. */
 export interface Holder {
@@ -52,6 +53,8 @@ export interface Homes {
   formerPlacesOf(task: Task): readonly VolumePlace[];
   /** See `Heirs`. */
   heirOf(place: VolumePlace): Node | undefined;
+  /** See `unknownMoveOf`. */
+  movedTo(place: VolumePlace): Node | undefined;
   /** Whether the task may run without its volumes while their node is away. */
   mayMove(task: Task): boolean;
   /** See `mayStay`. */
@@ -73,6 +76,7 @@ export const noHomes: Homes = {
   holdersOf: () => [],
   formerPlacesOf: () => [],
   heirOf: () => undefined,
+  movedTo: () => undefined,
   mayMove: () => false,
   mayStay: () => false,
   isInterrupted: () => false,
@@ -162,6 +166,7 @@ export function readHomes(view: ReadTx): Homes {
       return [...passed, ...others];
     },
     heirOf: (place) => heirs.of(place),
+    movedTo: (place) => unknownMoveOf(view, place),
     mayMove: (task) =>
       task.localVolumes?.mayLeave === true ||
       mayLeaveVolumes(task, specOf(task)?.annotations?.labels),

@@ -89,7 +89,12 @@ function returnHome(task: Task, input: VolumeFinderInput): Decision | Seeker {
   const volumes = volumesOf(task, homes.recordOf(task).places, nodeOf);
   const mayMove = homes.mayMove(task);
   const withData = volumes.flatMap((volume) => homeOf(volume, nodeOf) ?? []);
-  const [held] = mayMove ? [] : withData.flatMap((one) => waitForMachine(task, one, input) ?? []);
+  const [held] = withData.flatMap(
+    (one) =>
+      waitForMoved(task, one, homes) ??
+      (mayMove ? undefined : waitForMachine(task, one, input)) ??
+      [],
+  );
   if (held !== undefined) return held;
   const tied = withData.flatMap((place): Found[] => {
     const info = nodes.get(place.nodeId);
@@ -117,6 +122,16 @@ function returnHome(task: Task, input: VolumeFinderInput): Decision | Seeker {
     hasPast: places.some(({ state }) => state !== VolumePlaceState.UNUSED),
     waitsFor: (nodeId) => !mayMove && !passed.has(nodeId),
   };
+}
+
+/** Holds a task whose volume has left its node in a state that the managers have lost. */
+function waitForMoved(task: Task, place: VolumePlace, homes: Homes): Decision | undefined {
+  const to = homes.movedTo(place);
+  if (to === undefined) return undefined;
+  const obstacle = `but was moved to node ${hostnameOf(to)}, which has the newest data`;
+  const command = `shoal volume use ${place.name} --node ${hostnameOf(to)} --from ${place.hostname}`;
+  const detail = `to continue there, run "${command}"`;
+  return waiting(task, place, { code: 'volume-away', obstacle, detail });
 }
 
 /** Holds a task whose node was removed, or is down while its machine has joined again. */
