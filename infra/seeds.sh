@@ -29,6 +29,7 @@ run npm run --silent sim -- --profile cluster --seed "$first" --seeds "$CLUSTER_
   --jobs "$(nproc)"
 run npm run --silent sim -- --profile combinations --seed "$first" --jobs "$(nproc)"
 run npm run --silent sim -- --profile losses --seed "$first" --jobs "$(nproc)"
+run npm run --silent sim -- --profile old-disks --seed "$first" --jobs "$(nproc)"
 run npm test --silent -- --all --seed "$first"
 ((failed == 0)) || printf 'FAILED: repeat it with infra/seeds.sh %s\n' "$day" >&2
 exit "$failed"

@@ -26,6 +26,7 @@ const seedsMax = {
   cluster: 500,
   combinations: 500,
   losses: 100,
+  'old-disks': 100,
 } as const;
 const violationShown = 160;
 

@@ -7,7 +7,7 @@ import { Arguments, profileNames } from './options.ts';
 import { bundleSimulator, Simulator } from './simulator.ts';
 
 const given = new Arguments(`usage: npm run sim -- [OPTIONS]
-  --profile NAME   raft, store, consensus, cluster, combinations or losses; by default all
+  --profile NAME   raft, store, consensus, cluster, combinations, losses or old-disks (all)
   --seed N         the first seed (1)
   --seeds K        the number of seeds (100; for combinations, as many as cover all triples)
   --jobs J         run so many seeds side by side (1)

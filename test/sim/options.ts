@@ -8,6 +8,7 @@ export const profileNames = [
   'cluster',
   'combinations',
   'losses',
+  'old-disks',
 ] as const;
 export type ProfileName = (typeof profileNames)[number];
 

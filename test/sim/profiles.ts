@@ -5,6 +5,7 @@ import { runCluster } from './cluster/run.ts';
 import { runCombination } from './combinations/run.ts';
 import { mustBeSeen as consensusMustSee, runConsensus } from './consensus/run.ts';
 import { mustBeSeen as lossesMustSee, runLoss } from './losses/run.ts';
+import { mustBeSeen as oldDisksMustSee, runOldDisks } from './old-disks/run.ts';
 import type { ProfileName } from './options.ts';
 import { raftProfile } from './profiles/raft.ts';
 import { storeProfile } from './profiles/store.ts';
@@ -41,11 +42,14 @@ const groupMustSee = [
 
 /** The profiles of consensus and store. */
 export const profiles: Readonly<
-  Record<Exclude<ProfileName, 'cluster' | 'combinations' | 'losses'>, SimulationProfile>
+  Record<
+    Exclude<ProfileName, 'cluster' | 'combinations' | 'losses' | 'old-disks'>,
+    SimulationProfile
+  >
 > = {
   raft: {
     run: (seed, options) => runSeed(seed, raftProfile(), options),
-    mustBeSeen: groupMustSee,
+    mustBeSeen: [...groupMustSee, 'old disks', 'logs diverged'],
   },
   store: {
     run: (seed, options) => runSeed(seed, storeProfile(), options),
@@ -74,5 +78,6 @@ export async function loadProfiles(): Promise<Readonly<Record<ProfileName, Simul
     cluster,
     combinations,
     losses: { run: runLoss, mustBeSeen: lossesMustSee },
+    'old-disks': { run: runOldDisks, mustBeSeen: oldDisksMustSee },
   };
 }

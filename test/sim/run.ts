@@ -2,9 +2,11 @@
  * One simulated run: a Raft group forms, faults strike for a while, then all faults end, and the
  * group must recover in time without having lost a write.
  */
+
 import type { Disk } from '#lib/disk/disk';
 import { tryDisks } from './group/disk-trials.ts';
 import { Nemesis, revive } from './group/nemesis.ts';
+import { tryOldDisk } from './group/old-disk.ts';
 import { Operator } from './group/operator.ts';
 import { RaftGroup } from './group/raft-group.ts';
 import type { Clients, Profile } from './group/replica.ts';
@@ -109,6 +111,8 @@ class Run {
     await this.#writeOnce(clients);
     this.#operator.stop();
     clients.check();
+    const isDue = this.#profile.hasOldDisks === true && world.random.integer(2) === 0;
+    if (isDue && world.violation === undefined) await tryOldDisk(this.#group, clients);
   }
 
   /**

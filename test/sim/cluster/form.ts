@@ -5,7 +5,7 @@ import type { SimHost } from './host.ts';
 
 const pollMs = 50;
 
-function addressesOf({ address }: SimHost) {
+export function addressesOf({ address }: SimHost) {
   return { listenAddr: '0.0.0.0:2377', advertiseAddr: address, dataPathAddr: '', availability: '' };
 }
 

@@ -40,7 +40,7 @@ function hashOf({ index, term, data }: LogEntry): string {
 }
 
 export class ConsensusChecker {
-  readonly #world: World;
+  #world: Pick<World, 'must' | 'count'>;
   /** The only entry that any member may apply at an index. */
   readonly #entries = new Map<number, string>();
   /** The digest of the state at each position. */
@@ -60,6 +60,11 @@ export class ConsensusChecker {
   constructor(world: World) {
     this.#world = world;
     world.network.tap = (sent) => this.#inspectSent(sent);
+  }
+
+  /** Raft's rules do not hold once a disk has gone back. */
+  suspend(): void {
+    this.#world = { must: () => undefined, count: () => undefined };
   }
 
   applied(life: Life, entry: LogEntry): void {

@@ -53,6 +53,8 @@ export class Member {
   #running: Running | undefined;
   /** A disk fault was injected since the last start, so the node may fail. */
   mayFail = false;
+  /** Why the node has last given up. */
+  failure: Error | undefined;
   /** Bits on its disk were flipped, so the node may refuse to start or fail. */
   isRotten = false;
   /** The node has started once on this disk, so the disk holds its identity. */
@@ -200,6 +202,7 @@ export class Member {
     world.count('nodes failed');
     this.#note(`failed: ${explain(error)}`);
     this.condition = 'failed';
+    this.failure = error;
   }
 
   #removed(): void {

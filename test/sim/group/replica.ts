@@ -26,6 +26,8 @@ export interface ReplicaDeps {
 }
 
 export interface Profile {
+  /** Some runs end with an old disk. The replicas and clients must then bear a second history. */
+  readonly hasOldDisks?: boolean;
   createReplica(deps: ReplicaDeps): Replica;
   /** Starts clients, which work until `stop`. */
   startClients(world: World, group: RaftGroup): Clients;

@@ -2,7 +2,9 @@
  * A settled swarm loses one machine for minutes. Odd seeds compare a forecast with what happens, and
  * even seeds try the recovery without a command.
  */
+
 import { inspect } from 'node:util';
+import type { Random } from '#lib/random';
 import { SimCluster } from '../cluster/cluster.ts';
 import { printLogs, storyLinesMax } from '../cluster/run.ts';
 import type { RunOptions, RunResult } from '../run.ts';
@@ -21,15 +23,31 @@ export const mustBeSeen: readonly string[] = [
   ...outageNames.map((name) => `outage: ${name}`),
 ];
 
-export function runLoss(seed: number, { onLine }: RunOptions = {}): Promise<RunResult> {
+export function runLoss(seed: number, options: RunOptions = {}): Promise<RunResult> {
+  if (seed % 2 === 1)
+    return runStory(seed, options, (random) => 3 + random.integer(3), tellForecast);
+  return runStory(
+    seed,
+    options,
+    () => 4,
+    (cluster) => tellRecovery(cluster, seed / 2),
+  );
+}
+
+/** Tells a story on a cluster that has no other users and no random faults. */
+export function runStory(
+  seed: number,
+  { onLine }: RunOptions,
+  nodes: (random: Random) => number,
+  tell: (cluster: SimCluster) => Promise<void>,
+): Promise<RunResult> {
   const world = new World(seed, storyLinesMax);
   world.trace.onLine = onLine;
-  const isForecast = seed % 2 === 1;
-  const cluster = new SimCluster(world, isForecast ? 3 + world.random.integer(3) : 4);
+  const cluster = new SimCluster(world, nodes(world.random));
   if (onLine !== undefined) printLogs(cluster, onLine);
   const run = async (): Promise<void> => {
     let isOver = false;
-    void (isForecast ? tellForecast(cluster) : tellRecovery(cluster, seed / 2))
+    void tell(cluster)
       .catch((error: unknown) => cluster.fail('the story works', inspect(error)))
       .finally(() => {
         isOver = true;

@@ -153,6 +153,7 @@ class RaftClients implements Clients {
 export function raftProfile(options: RaftProfileOptions = {}): Profile {
   const refused = new Set<number>();
   return {
+    hasOldDisks: true,
     createReplica: ({ world }: ReplicaDeps): Replica =>
       new KeyValueMachine(({ id }) => {
         world.must(!refused.has(id), () => `write ${id} was refused but is applied`);
