@@ -137,6 +137,18 @@ test('upkeep: one of three managers is down → nothing restarts', async () => {
   assert.deepEqual(model.restarted, []);
 });
 
+test('upkeep: one of three managers does not follow the log → no other restarts', async () => {
+  const model = five();
+  model.host('m3').isLagging = true;
+  const others = model.nodes().filter(({ ID }) => ID !== 'm3');
+  const errors = await errorsOf(
+    upgradeNodes(model.upkeep(), [model.nodes()[0], ...others.slice(1)]),
+  );
+  assert.match(errors, /majority without manager m2, because the log does not reach m3/);
+  assert.match(await reboot(model), /node m3 is not ready/);
+  assert.deepEqual(model.restarted, []);
+});
+
 test('node upgrade: the package does not fit the last nodes → refused before the first', async () => {
   const model = five();
   model.host('w1').architecture = 'arm64';

@@ -1,12 +1,15 @@
 /** Stories in which all managers go back to old disks, so that only the nodes know better. */
+
 import { must } from '#lib/assert';
 import { hasSeenLaterState } from '#model/node/later-state';
 import { Placement, UpdateServiceRequest } from '#proto/gen/swarm';
 import type { SimCluster } from '../cluster/cluster.ts';
+import { paths } from '../cluster/daemon.ts';
 import { formSwarm } from '../cluster/form.ts';
 import type { SimHost } from '../cluster/host.ts';
 import { findService, runningContainers, specOf } from '../cluster/support/services.ts';
 import { createSecret, createService, minuteMs, until, volume } from '../losses/steps.ts';
+import { type DiskImage, imageOf } from '../world/disk-image.ts';
 import { pick } from '../world/world.ts';
 import {
   askLeader,
@@ -27,6 +30,8 @@ interface Scene {
   /** The volume of `db` moves between these two. */
   readonly from: SimHost;
   readonly to: SimHost;
+  /** The disks with the changes. */
+  readonly newer: readonly DiskImage[];
 }
 
 function placed(constraint: string) {
@@ -70,9 +75,10 @@ async function loseChanges(cluster: SimCluster): Promise<Scene> {
   await until(cluster, 'the volume moves', minuteMs, () => runsOn(cluster, 'db') === to.name);
   await cluster.sleep(20_000);
   await stopAll(managers);
+  const newer = managers.map(({ disk }) => imageOf(disk.memory, paths.swarm));
   for (const image of images) image.putBack();
   await cluster.fault('old disk', managers);
-  return { managers, from, to };
+  return { managers, from, to, newer };
 }
 
 function unknownContainers(cluster: SimCluster): string {
@@ -147,4 +153,21 @@ export async function tellChoice(cluster: SimCluster): Promise<void> {
   const isHeld = [from, to].some(({ name }) => hasSeenLaterState(nodeNamed(cluster, name)));
   const isGone = containersOf(cluster, 'newer') === '';
   cluster.world.must(!isHeld && isGone, '--force-new-cluster needs no second decision');
+}
+
+/** The admin sees the problem, and still has the right disks. */
+export async function tellCorrection(cluster: SimCluster): Promise<void> {
+  const { managers, newer } = await loseChanges(cluster);
+  const containers = unknownContainers(cluster);
+  startAll(managers);
+  await cluster.sleep(settleMs);
+  await stopAll(managers);
+  for (const image of newer) image.putBack();
+  startAll(managers);
+  await cluster.sleep(settleMs);
+  for (const { name } of cluster.hosts) await removeLabel(cluster, name, 'shoal.later-state');
+  await cluster.sleep(settleMs);
+  const causes = problemsOf(cluster).map(({ cause }) => cause);
+  const isUndone = causes.length === 0 && unknownContainers(cluster) === containers;
+  cluster.world.must(isUndone, `the newer disk finds its containers again: ${causes}`);
 }

@@ -2,7 +2,7 @@
 import { must } from '#lib/assert';
 import { runStory } from '../losses/run.ts';
 import type { RunOptions, RunResult } from '../run.ts';
-import { tellChoice, tellReturn } from './all-managers.ts';
+import { tellChoice, tellCorrection, tellReturn } from './all-managers.ts';
 import { tellDivergence, tellLag } from './one-of-three.ts';
 
 const stories = [
@@ -11,6 +11,7 @@ const stories = [
   { nodes: 3, tell: tellLag },
   { nodes: 5, tell: tellChoice },
   { nodes: 5, tell: tellReturn },
+  { nodes: 3, tell: tellCorrection },
 ];
 
 export const storyCount = stories.length;

@@ -25,6 +25,8 @@ export class Host {
   offUntilMs = 0;
   /** How long its manager needs to catch up after its daemon is back. */
   catchUpMs = 0;
+  /** It has been behind for a minute. */
+  isLagging = false;
   isLocked = false;
   /** Whether a task with a volume belongs here. */
   hasDatabase = false;
