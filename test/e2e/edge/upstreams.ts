@@ -47,6 +47,6 @@ export function upstreamTests(): void {
   test('its new task starts too slowly → the command says that the hold has run out', async () => {
     await lab.mustShoal('m1', 'service update --route-wait 1s front');
     const { stderr } = await lab.shoal('m1', 'service', 'update', '--env-rm', 'ASKS', 'last');
-    assert.match(stderr, /WARNING: requests to chain.internal stopped waiting after 1s/);
+    assert.match(stderr, /warning: requests to chain.internal stopped waiting after 1s/);
   });
 }
