@@ -15,7 +15,7 @@ import { fetchState } from '#services/daemon/node/backups/target-state';
 const archives = join(import.meta.dirname, '../e2e/upgrade/testdata');
 
 // Earlier versions had no targets.
-for (const version of ['0.3.0', '0.4.0', '0.5.0', '0.6.0']) {
+for (const version of ['0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0']) {
   test(`the target of ${version} → its state and volume restore, and a new backup follows them`, {
     skip,
   }, async (context) => {

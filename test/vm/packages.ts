@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { mustRun } from '../e2e/support/command.ts';
 import { buildMs, root } from './lab.ts';
 
-export const release = { version: '0.6.0', commit: '8fe92aec' } as const;
+export const release = { version: '0.7.0', commit: '54d9e17a' } as const;
 
 const cache = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'shoal', 'vm');
 

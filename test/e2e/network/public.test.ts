@@ -4,13 +4,13 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { StatusJson } from '#services/shared/api-types/status';
-import { skip, version } from '../apps/mixed-lab.ts';
+import { release, skip, version } from '../apps/mixed-lab.ts';
 import { mustRun } from '../support/command.ts';
 import { long } from '../support/long.ts';
 import { largeBytes, privateAddress, publicAddress } from '../support/providers.ts';
 import { lab } from '../support/small-lab.ts';
 import { waitFor } from '../support/wait.ts';
-import { commits, root } from '../upgrade/lab.ts';
+import { commits, root, type Version } from '../upgrade/lab.ts';
 import { awaitVerified, type Container, containersOf, inNetworkOf } from './support.ts';
 import { Counter, encryptedPort, inject, on, strangeSource } from './wire.ts';
 
@@ -328,44 +328,53 @@ describe('a public node joins a private swarm, and leaves it', long, () => {
   });
 });
 
-describe('a swarm of 0.6.0 on public addresses', { skip: long.skip ?? skip }, () => {
+/** Lets the hosts that start from now on run this release. */
+async function useRelease(one: Version): Promise<void> {
+  const build = join(root, 'infra', 'commit-build.sh');
+  const checkout = (await mustRun(build, [commits[one]], { timeoutMs: 15 * 60_000 })).trim();
+  lab.environment.SHOALD = `node ${checkout}/dist/services/daemon/main.js`;
+}
+
+async function upgrade(host: string, expected: string): Promise<void> {
+  await lab.lab('stop', host);
+  await lab.lab('start', host);
+  await waitFor(`${host} has registered`, deadlineMs, async () =>
+    (await lab.nodes('m1')).some(
+      ({ Description: { Hostname, Engine } }) =>
+        Hostname === host && Engine?.EngineVersion === expected,
+    ),
+  );
+  await lab.awaitState('w1', 'ready');
+}
+
+describe('a swarm that was made without encryption', { skip: long.skip ?? skip }, () => {
   before(async () => {
-    const build = join(root, 'infra', 'commit-build.sh');
-    const checkout = (await mustRun(build, [commits['0.6.0']], { timeoutMs: 15 * 60_000 })).trim();
     await lab.buildCheckout();
-    lab.environment.SHOALD = `node ${checkout}/dist/services/daemon/main.js`;
+    await useRelease('0.6.0');
     await lab.up('--managers', '1', '--workers', '1', '--public', '--outside');
-    delete lab.environment.SHOALD;
     await lab.loadImages(['m1', 'w1']);
     await deploy('w1');
+    await useRelease(release);
+    for (const host of ['m1', 'w1']) await upgrade(host, release);
+    delete lab.environment.SHOALD;
   });
   after(() => lab.down());
 
-  test('upgraded, then encrypted by the command of its problem → containers and connections stay', async () => {
+  test('encrypted by the command of its problem, in the middle of an upgrade → containers and connections stay', async () => {
     const client = await taskOf('client');
     await awaitPages(client);
     const [end, before] = [await keepConnections(client), await processes()];
-    const upgrade = async (host: string): Promise<void> => {
-      await lab.lab('stop', host);
-      await lab.lab('start', host);
-      await waitFor(`${host} has registered`, deadlineMs, async () =>
-        (await lab.nodes('m1')).some(
-          ({ Description: { Hostname, Engine } }) =>
-            Hostname === host && Engine?.EngineVersion === version,
-        ),
-      );
-      await lab.awaitState('w1', 'ready');
-    };
-    await upgrade('m1');
+    await upgrade('m1', version);
     const command = await awaitProblem('clear-text', /public addresses of m1, w1 in clear text/);
-    assert.match((await choose('encrypted')).stderr, /node w1 runs a version before 0\.7\.0/);
-    await upgrade('w1');
     await awaitVerified(lab);
     assert.deepEqual(await seenOnWire(client), Object.keys(texts));
     await lab.mustShoal('m1', command?.replace(/^shoal /, '') ?? '');
     await awaitVerified(lab);
     assert.deepEqual(await seenOnWire(client), []);
     await assertLargePages(client);
+    await upgrade('w1', version);
+    await awaitVerified(lab);
+    assert.deepEqual(await seenOnWire(client), []);
     await end();
     assert.deepEqual(await processes(), before);
     await waitFor('the end of the problem', deadlineMs, async () => {

@@ -15,6 +15,7 @@ export const commits = {
   '0.4.0': '18d08d44',
   '0.5.0': 'd7334cbb',
   '0.6.0': '8fe92aec',
+  '0.7.0': '54d9e17a',
 } as const;
 export type Version = keyof typeof commits;
 export const versions = Object.keys(commits) as readonly Version[];
@@ -42,6 +43,8 @@ export const ports = {
   queue: 8088,
   ledger: 8089,
   sealed: 8090,
+  mapped: 8091,
+  scratch: 8092,
 } as const;
 
 export const floatingAddress = '10.77.0.100';

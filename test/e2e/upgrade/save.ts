@@ -84,6 +84,20 @@ services:
 volumes: { ${volume}: {} }
 `;
 
+const depotStack = `
+services:
+  store:
+    image: files:1
+    volumes: ['/run/busybox:/busybox:ro', 'goods:/data']
+    secrets: [token]
+    deploy: { restart_policy: { delay: 0s }, placement: { constraints: [node.role == worker] } }
+  drill:
+    image: files:1
+    deploy: { mode: replicated-job, labels: { shoal.drill: '0 0 29 2 *' } }
+secrets: { token: { file: token } }
+volumes: { goods: { labels: { shoal.backup.schedule: '0 0 29 2 *' } } }
+`;
+
 const wanted = versions.find((each) => each === process.argv[2]);
 if (wanted === undefined) throw new Error(`name one of the versions ${versions.join(', ')}`);
 if (existsSync(archiveOf(wanted))) throw new Error(`${archiveOf(wanted)} exists, and must stay`);
@@ -91,10 +105,16 @@ const build = join(root, 'infra/commit-build.sh');
 const checkout = (await mustRun(build, [commits[wanted]], { timeoutMs: buildMs })).trim();
 const lab = new UpgradeLab();
 
-/** Runs the command line of the released version. */
-function shoal(line: string, ...args: readonly string[]): Promise<string> {
+/** Runs the command line of the released version. Releases differ in what needs `--yes`. */
+async function shoal(line: string, ...args: readonly string[]): Promise<string> {
   const cli = [join(checkout, 'dist/services/cli/main.js'), '-H', `unix://${lab.socket('m1')}`];
-  return mustRun('node', [...cli, ...line.split(' '), ...args]);
+  const words = [...line.split(' '), ...args];
+  try {
+    return await mustRun('node', [...cli, ...words]);
+  } catch (error) {
+    if (!/and add --yes/.test(String(error))) throw error;
+    return mustRun('node', [...cli, ...words.toSpliced(2, 0, '--yes')]);
+  }
 }
 
 function docker(host: string, line: string, ...args: readonly string[]): Promise<string> {
@@ -285,7 +305,8 @@ async function useBranches(server: GitServer): Promise<void> {
 async function useLogins(version: Version): Promise<void> {
   const { flags } = await startIssuer(lab);
   const logIn = async (rule: string, token: string): Promise<void> => {
-    const login = await trust(lab, `${rule} ${flags} --pipeline --claim ref=main --role viewer`);
+    const rights = '--pipeline --claim ref=main --role viewer --yes';
+    const login = await trust(lab, `${rule} ${flags} ${rights}`);
     await asUser(lab, `${login} <${join(lab.directory, token)}`);
     const show = 'cd $DOCKER_CONFIG/contexts/tls/*/docker; cat cert.pem key.pem';
     userFile(`${rule}.pem`, await asUser(lab, show));
@@ -328,6 +349,56 @@ async function changePrimary(): Promise<void> {
   }
 }
 
+/** A copy gets no bind mount, and so no busybox: its service has no replica, and the drill fails. */
+async function useCopies(): Promise<void> {
+  await shoal('stack deploy --resolve-image never depot -c', userFile('depot.yml', depotStack));
+  writeNote('w1', 'depot_goods', 'goods');
+  await shoal('backup run depot_goods');
+  await shoal('service scale depot_store=0');
+  await assert.rejects(shoal('service run-now depot_drill'), /drill/);
+  await shoal('stack copy --expires 2160h depot trial');
+}
+
+/** The lab's addresses are private, so only the choice of encryption is stored. */
+async function useIsolation(): Promise<void> {
+  await shoal('swarm update --public-traffic encrypted');
+  const data = '--mount src=mapped,dst=/data';
+  await createService('mapped', `${onWorker} -p ${ports.mapped}:80 --userns private ${data}`);
+  await shoal('service exec mapped -- /busybox sh -c', 'echo mine >/data/note');
+}
+
+/** Both services are removed. Only the lines of `private` are erased. */
+async function useKeptLogs(): Promise<void> {
+  await shoal('swarm update --log-retention 30d,10%');
+  for (const name of ['diary', 'private']) {
+    const create = `service create --name ${name} --no-resolve-image ${busybox} ${onWorker} files:1`;
+    await shoal(`${create} /busybox sh -c`, `echo line of ${name}; . /serve`);
+    await shoal(`service rm ${name}`);
+    await waitFor('the removal', deadlineMs, async () => {
+      return (await docker('w1', `ps -aq --filter name=${name}`)).trim() === '';
+    });
+  }
+  await shoal('service erase-logs --yes private');
+}
+
+/** The update stores a consent, and sets the written volume aside. */
+async function useDiscards(): Promise<void> {
+  const flags = `${onWorker} -p ${ports.scratch}:80 --mount dst=/scratch`;
+  await createService('scratch', flags);
+  await shoal('service exec scratch -- /busybox sh -c', 'echo draft >/scratch/note');
+  await shoal('service update --force --yes --update-monitor 0s scratch');
+}
+
+/** The manager has only a copy of the image, which the swarm's record of the tag keeps. */
+async function useRememberedTag(): Promise<void> {
+  const image = join(lab.directory, 'spare.tar');
+  await mustRun(join(import.meta.dirname, 'image.sh'), [image, 'spare:1', '/spare']);
+  await docker('m1', 'node update --label-add shoal.image-tags=trusted w1');
+  await docker('w1', 'load -i', image);
+  const id = (await docker('w1', 'inspect --format {{.Id}} spare:1')).trim();
+  await waitFor('the copy', deadlineMs, () => docker('m1', 'image inspect', id));
+}
+
 async function createPlugin(): Promise<void> {
   const folder = join(lab.directory, 'plugin');
   mkdirSync(join(folder, 'rootfs'), { recursive: true });
@@ -363,6 +434,10 @@ async function answersOf(version: Version): Promise<Answer[]> {
       m1.push(...Deployments.map(({ ID }) => `${stack}/records/${ID}/log`));
     }
   }
+  if (isAtLeast(version, '0.7.0')) {
+    m1.push('/shoal/v1/copies', '/shoal/v1/volumes/trial_goods');
+    w1.push('/images/spare:1/json');
+  }
   const answers: Answer[] = [];
   for (const [host, paths] of Object.entries({ m1, w1 })) {
     for (const path of paths) answers.push({ host, path, body: await lab.get(host, path) });
@@ -396,6 +471,13 @@ async function save(version: Version): Promise<void> {
   if (isAtLeast(version, '0.6.0')) {
     await changePrimary();
     await useFolder();
+  }
+  if (isAtLeast(version, '0.7.0')) {
+    await useCopies();
+    await useIsolation();
+    await useKeptLogs();
+    await useDiscards();
+    await useRememberedTag();
   }
   if (isAtLeast(version, '0.4.0')) {
     await useProtections();

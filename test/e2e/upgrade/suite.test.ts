@@ -1,6 +1,6 @@
 /** This version's daemons start on the data of each released version. See testdata/README.md. */
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { skipWithoutGitTools } from '../../support/git-tools.ts';
@@ -247,6 +247,58 @@ function nodeDataTests(): void {
   });
 }
 
+function copyTests(): void {
+  test('a copy of a stack → it is still closed, and its removal takes its volume', async () => {
+    const note = lab.path('w1', 'data/volumes/trial_goods/_data/note');
+    assert.equal(readFileSync(note, 'utf8'), 'goods');
+    await assert.rejects(
+      lab.mustDocker('m1', 'service', 'update', '-d', '--publish-add', '9000:80', 'trial_store'),
+      /closed copy of depot/,
+    );
+    await lab.mustShoal('m1', 'stack rm trial');
+    await waitFor('the removal', deadlineMs, async () => !existsSync(note));
+  });
+
+  test('a drill that has failed → still listed', async () => {
+    assert.match((await lab.shoal('m1', 'backup', 'status')).stdout, /depot_drill.*fail/);
+  });
+}
+
+function isolationAndLogTests(): void {
+  const inTask = (service: string, script: string): Promise<string> =>
+    lab.mustShoal('m1', `service exec ${service} -- /busybox sh -c`, script);
+
+  test('a user namespace → the task has one again, and owns its file', async () => {
+    assert.equal(await lab.read('mapped', '/data/note'), 'mine');
+    const script = '/busybox cat /proc/self/uid_map; /busybox stat -c %u /data/note';
+    assert.match(await inTask('mapped', script), /^ *0 +[1-9]\d* +65536\n0\n$/);
+  });
+
+  test('logs of removed services → still shown, unless they were erased', async () => {
+    assert.match(await lab.mustShoal('m1', 'service logs diary'), /line of diary/);
+    const { stdout, stderr } = await lab.shoal('m1', 'service', 'logs', 'private');
+    assert.doesNotMatch(stdout, /line of/);
+    assert.match(stderr, /erased/);
+  });
+
+  test('a consent to discard files → their copy is there, and the next update does not ask', async () => {
+    const filter = 'label=shoal.set-aside=discarded';
+    const name = (await lab.mustDocker('w1', 'volume', 'ls', '-q', '-f', filter)).trim();
+    assert.equal(
+      readFileSync(lab.path('w1', 'data/volumes', name, '_data/note'), 'utf8'),
+      'draft\n',
+    );
+    await lab.read('scratch', '/serve');
+    await inTask('scratch', 'echo again >/scratch/note');
+    await lab.mustShoal('m1', 'service update --force --update-monitor 0s scratch');
+  });
+
+  test("a remembered tag → it still protects the manager's copy of the image", async () => {
+    const id = (await lab.mustDocker('w1', 'inspect', '--format', '{{.Id}}', 'spare:1')).trim();
+    await assert.rejects(lab.mustShoal('m1', 'image rm', id), /spare:1/);
+  });
+}
+
 function loginAndAddressTests(version: Version): void {
   const whoami = (rule: string): Promise<string> =>
     lab.curl(
@@ -377,6 +429,10 @@ describe('released data', { skip }, () => {
       if (isAtLeast(version, '0.6.0')) {
         branchTests();
         nodeDataTests();
+      }
+      if (isAtLeast(version, '0.7.0')) {
+        copyTests();
+        isolationAndLogTests();
       }
       lastTests();
     });
