@@ -78,7 +78,7 @@ async function listUntouched(): Promise<string[]> {
   for (const host of lab.hosts) {
     const containers = await lab.containers(host);
     const kept = containers.filter(({ Names }) => /^\/(site|shop)_/.test(`${Names}`));
-    const format = '{{.Name}} {{.Id}} {{.State.Pid}} {{.State.StartedAt}}';
+    const format = '{{.Name}} {{.Id}} {{.State.Pid}} {{.State.StartedAt}} {{.Config.Hostname}}';
     const ids = kept.map(({ Id }) => Id).sort();
     found.push(await lab.mustDocker(host, 'inspect', '--format', format, ...ids));
   }
@@ -177,7 +177,7 @@ describe(`an upgrade from ${release}`, { skip: skip || skipWithoutGitTools }, ()
 
   step('the last manager is upgraded', 'all', () => lab.restart('m1', 'checkout'));
 
-  test('after the upgrade → the service that now waits for its folder is named', async () => {
+  test('after the upgrade → the service that waits for its folder is named', async () => {
     const { stdout } = await lab.shoal('m1', 'status', '--all');
     assert.match(stdout, /site_ledger.*\/var\/local/);
   });
