@@ -90,6 +90,15 @@ test('alerts: a critical fault pauses and returns → one alert, whose end says 
   assert.match(lines.join(), /^ENDED 10 minutes ago, after 3 minutes: /);
 });
 
+test('alerts: a follower fails in short bursts, and pauses when its root is sent → sent at its return', () => {
+  const leader = new Leader();
+  const failing = [problem('a'), problem('b', 'a', { severity: ProblemSeverity.CRITICAL })];
+  const calm = [problem('a'), problem('b', 'a', { isCalm: true })];
+  leader.run(10_000, failing);
+  assert.equal(leader.run(40_000, calm).length, 1);
+  assert.match(leader.run(1_000, failing).join(), /!b/);
+});
+
 test('alerts: a follower → silent with its root; announced by itself if it outlasts the root', () => {
   const leader = new Leader();
   assert.deepEqual(leader.run(collectMs, [problem('n'), problem('a', 'n')]), ['+n +a']);

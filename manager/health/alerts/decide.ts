@@ -102,6 +102,11 @@ function isCritical({ severity }: Problem): boolean {
   return severity === ProblemSeverity.CRITICAL;
 }
 
+/** A fault that pauses is only a warning meanwhile. Its alert keeps its place, and is not sent twice. */
+function isCriticalOrPauses(problem: Problem): boolean {
+  return isCritical(problem) || problem.isCalm;
+}
+
 function newsOf(facts: Facts): News {
   const { open, ledger } = facts;
   const openIds = new Set(open.map(({ id }) => id));
@@ -113,7 +118,7 @@ function newsOf(facts: Facts): News {
   const named = new Set([...begun, ...lasting].map(({ id }) => id));
   const known = new Set(ledger.critical);
   const isWorse = (one: Problem): boolean =>
-    isCritical(one) && !known.has(one.id) && (told.has(one.id) || named.has(one.rootId));
+    isCriticalOrPauses(one) && !known.has(one.id) && (told.has(one.id) || named.has(one.rootId));
   return {
     begun,
     ended: ledger.announced.filter(({ id }) => !openIds.has(id)),
@@ -187,7 +192,7 @@ function refreshed({ open, ledger }: Facts): AlertLedger {
   const byId = new Map([...ledger.announced, ...open].map((problem) => [problem.id, problem]));
   const critical = ledger.critical.filter((id) => {
     const problem = byId.get(id);
-    return problem !== undefined && (isCritical(problem) || problem.isCalm);
+    return problem !== undefined && isCriticalOrPauses(problem);
   });
   const announced = ledger.announced.map((one) => ({
     ...one,
