@@ -122,6 +122,7 @@ export class Member implements Judged {
     const { rules, transmit } = this.#deps;
     for (const effect of core.takeEffects()) {
       assert(effect.kind !== 'entries-lost', 'no heartbeat commits beyond the log');
+      assert(effect.kind !== 'diverged', 'logs diverge only after a disk has gone back');
       if (effect.kind === 'send') {
         const message = encodeMessage(effect.message);
         rules.sent(this, message);
