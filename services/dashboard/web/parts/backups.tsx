@@ -69,7 +69,7 @@ export function backupFact(
       <span class="row links">
         <Badge {...omitted} />
         <a href={page}>
-          No backup has {mounts[0]?.Name} of {mounts[0]?.Place}
+          {mounts[0]?.Name} of {mounts[0]?.Place} has no backup
         </a>
         {mounts.length > 1 && <span class="muted">and {mounts.length - 1} more</span>}
       </span>
