@@ -4,7 +4,7 @@ import type { DeployContext } from '../context.ts';
 import { isJob } from '../wait/convergence.ts';
 import { isUndone, returnOf, revisionOf } from './deployments.ts';
 import { type Past, requirePast } from './past.ts';
-import { hasWorked } from './stable.ts';
+import { hasWorked, mayReturn } from './stable.ts';
 import { versionLines } from './versions.ts';
 
 /**
@@ -22,12 +22,14 @@ export function soundTarget(
     const [earlier, later] = [deployments.slice(0, end), deployments.slice(end)];
     const returns = others.map((history) => ({ history, to: returnOf(history, earlier, later) }));
     if (returns.some(({ to }) => to.kind === 'dropped')) return undefined;
+    // After a success, an update is still open if none of its replicas has a place.
+    const isGood = earlier.at(-1)?.record?.State === 'succeeded' ? mayReturn : hasWorked;
     const isSound = returns.every(({ history, to }) => {
       if (to.kind === 'added') return true;
       // A service that has never run says nothing about the deployments that left it alone.
       const current = history.revisions.slice(-1).find(({ State }) => State !== undefined);
       const revision = to.kind === 'changed' ? revisionOf(history, to) : current;
-      return revision === undefined || hasWorked(revision);
+      return revision === undefined || isGood(revision);
     });
     const isRolledBack = earlier.at(-1)?.record?.State === 'failed' && later[0]?.mark?.Restored;
     if (!isSound || isRolledBack || earlier.slice(-1).some(isUndone)) continue;

@@ -183,9 +183,10 @@ export class Watch {
       return { kind: 'done', line, warnings: [`${problem.what}: ${problem.reason}`] };
     }
     if (!this.#isPaused) {
+      const but = passed.length > 0 ? ', except for replicas without a place' : '';
       const end = isJob(service)
         ? `Job ${service.ID} completed`
-        : `Service ${service.ID} converged`;
+        : `Service ${service.ID} converged${but}`;
       const hadNoRoom = !this.#goal.isUnchanged && updateReasonOf(service).StoppedFirst;
       const warnings = [
         ...warningsOf(tasks, this.#goal),
