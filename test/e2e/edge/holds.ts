@@ -40,6 +40,13 @@ export function holdTests(): void {
   test('a stop-first update → no request fails', () =>
     assertUnnoticed(() => lab.mustShoal('m1', 'service update --force single')));
 
+  test('an update crashes, and names no failure action → it goes back, and no request fails', () =>
+    assertUnnoticed(async () => {
+      const update = lab.mustShoal('m1', 'service update --env-add NODE_OPTIONS=--none single');
+      await assert.rejects(update, /exited with 1.*rolled back/s);
+      await shown('service inspect --format {{.UpdateStatus.State}} single', /^rollback_completed/);
+    }));
+
   test('20 updates, one every 3 s, of a program that starts in 4 s → no request fails', long, () =>
     assertUnnoticed(async () => {
       for (let count = 1; count <= 20; count++) {

@@ -1,5 +1,7 @@
 /** The members of the part `postgres-17`: their passwords, their checks, and how they mend. */
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { ServiceJson } from '#services/shared/api-types/cluster';
 import { mustType, type } from '../../support/manual.ts';
@@ -95,10 +97,11 @@ describe('the members of PostgreSQL', () => {
     });
   }
 
-  test('a new image while a node is off → no member stops until it is back', async (t) => {
-    await lab.changeImage('shoal-postgres:17');
+  test('a new variable while a node is off → no member stops until it is back', async (t) => {
+    const file = join(lab.directory, 'zone.yml');
+    writeFileSync(file, 'services: { db: { environment: { TZ: UTC } } }');
     const deploy = (): Promise<string> =>
-      lab.deploy('postgres-ha', 'shop', 'shop.test', '--rebuild-parts');
+      lab.deploy('postgres-ha', 'shop', 'shop.test', '-c', file);
     await lab.withCustomers(t, () => lab.changeWithout('m3', 'shop_db', deploy));
   });
 
