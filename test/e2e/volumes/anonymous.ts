@@ -13,7 +13,7 @@ const onW1 =
 async function inTask(script: string): Promise<string> {
   const id = await waitFor('one task runs', deadlineMs, async () => {
     const ids = (await lab.mustDocker('w1', 'ps', '-qf', 'name=queue.')).trim().split('\n');
-    return ids.length === 1 && ids[0];
+    return ids.length === 1 && ids[0] !== '' && ids[0];
   });
   return (await lab.mustDocker('w1', 'exec', id, 'sh', '-c', script)).trim();
 }
