@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { must } from '#lib/assert';
 import { isAwaited, restingVolumes } from '#manager/state/places/inheritance';
+import { settleLostTasks } from '#manager/tasks/orchestrator/restart/returned-node';
 import { timestampOfMs } from '#model/base/time';
 import { oldestLevel } from '#model/levels/table';
 import { settings } from '#model/settings/table';
@@ -18,7 +19,7 @@ import {
   type Task,
 } from '#proto/gen/swarm';
 import { heirWaitMsMax } from './heir-plan.ts';
-import { DataCluster, type Settings } from './testing/data-cluster.ts';
+import { DataCluster, nodeMemoryBytes, type Settings } from './testing/data-cluster.ts';
 
 const stepsOfWait = heirWaitMsMax / 500;
 
@@ -151,6 +152,25 @@ test('heirs: the machine reboots → the replica waits, and has its volumes agai
   await cluster.run(2 * stepsOfWait);
   await cluster.connect(home, true);
   await cluster.run();
+  assert.deepEqual([only(cluster).nodeId, firstTaskIdOf(only(cluster))], [home, first.id]);
+});
+
+test('heirs: after a long reboot, the former task still has the room → the replica waits for its end', async (t) => {
+  const { cluster, first, home } = await started(t, { memoryBytes: nodeMemoryBytes });
+  await cluster.connect(home, false);
+  const shutdownAt = timestampOfMs(cluster.clock.now());
+  const status = NodeStatus.create({ state: NodeStatusState.DOWN, shutdownAt });
+  await changeNode(cluster, home, { status });
+  await cluster.run(3 * stepsOfWait);
+  await cluster.store.update((tx) => {
+    const ready = NodeStatus.create({ state: NodeStatusState.READY });
+    tx.update('node', { ...must(tx.node.get(home), home), status: ready });
+    settleLostTasks(tx, home, new Set());
+  });
+  await cluster.run(2);
+  cluster.host(home).isConnected = true;
+  await cluster.run();
+  assert.notEqual(only(cluster).id, first.id);
   assert.deepEqual([only(cluster).nodeId, firstTaskIdOf(only(cluster))], [home, first.id]);
 });
 

@@ -18,14 +18,16 @@ export const rebootWaitMsMax = 120_000;
 
 /** Measures the waits of tasks on the monotonic clock. Under a new leader, they begin again. */
 export class HeirWaits {
-  readonly #waits = new Map<string, { readonly sinceMs: number; readonly untilMs: number }>();
+  readonly #waits = new Map<string, { readonly limitMs: number; readonly untilMs: number }>();
   #checkedAtMs = 0;
 
   at(nowMs: number): MayWait {
     return ({ id }, limitMs) => {
-      const sinceMs = this.#waits.get(id)?.sinceMs ?? nowMs;
-      this.#waits.set(id, { sinceMs, untilMs: sinceMs + limitMs });
-      return nowMs < sinceMs + limitMs;
+      // Another limit is another wait: after a reboot, the former task has yet to leave its room.
+      const known = this.#waits.get(id);
+      const untilMs = known?.limitMs === limitMs ? known.untilMs : nowMs + limitMs;
+      this.#waits.set(id, { limitMs, untilMs });
+      return nowMs < untilMs;
     };
   }
 
