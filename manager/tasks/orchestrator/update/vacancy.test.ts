@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { hadNoPlace, isPassed } from '#model/updates/vacancy';
+import { hadNoPlace, hasNoPlace, isPassed } from '#model/updates/vacancy';
 import {
   Annotations,
   ContainerSpec,
@@ -114,6 +114,18 @@ test('no place: start-first waits for room when the node is lost → the slot is
   await lose(cluster, 1);
   await cluster.run(pastDeadlineMs, 30_000);
   assert.equal(cluster.service('web').spec?.task?.container?.image, 'v2');
+});
+
+test('no place: a task that never came up is slow to stop → its successor is not passed', async (t) => {
+  const cluster = await started(t, { replicas: 1 });
+  cluster.behave = ({ spec }) => (spec?.container?.image === 'hangs' ? 'slow' : 'healthy');
+  await update(cluster, { image: 'hangs' });
+  cluster.stopMs = 10_000;
+  await cluster.updateService('web', { image: 'v2' });
+  await cluster.run(8_000, 250);
+  assert.deepEqual(cluster.tasks('web').filter(hasNoPlace).map(isPassed), [false]);
+  await cluster.run(30_000, 250);
+  assert.deepEqual(outcome(cluster), [COMPLETED, 'v2']);
 });
 
 test('no place: the update reserves more, which still fits → it passes the slot', async (t) => {

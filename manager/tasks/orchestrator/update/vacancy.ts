@@ -6,7 +6,7 @@ import { isRunning, observedState } from '#model/base/task-state';
 import { reasonOf } from '#model/reasons/task';
 import { hasSameHostPorts } from '#model/updates/container-identity';
 import { isPassed } from '#model/updates/vacancy';
-import { type Service, type Task, TaskState, TaskVacancy } from '#proto/gen/swarm';
+import { NodeStatusState, type Service, type Task, TaskState, TaskVacancy } from '#proto/gen/swarm';
 import type { PlanInput } from '../plan.ts';
 import { activeTasks, representatives, type Slot } from '../slot.ts';
 import { isActive, mustLeave, specVersionOf } from '../task.ts';
@@ -28,9 +28,15 @@ export function vacancyOf(draft: Planning, slot: Slot): TaskVacancy {
   const { service, info } = draft;
   const runs = (task: Task): boolean =>
     isActive(task) && isRunning(task) && !mustLeave(task, service, info.nodeOf);
+  // It has a place, too, and its successor may have to wait until it has stopped.
+  const starts = (task: Task): boolean =>
+    isActive(task) &&
+    observedState(task) === TaskState.STARTING &&
+    info.nodeOf(task.nodeId)?.status?.state === NodeStatusState.READY &&
+    !mustLeave(task, service, info.nodeOf);
   const before = representatives(slot);
   if (before.length === 0) return TaskVacancy.NEW;
-  if (before.some(runs)) return TaskVacancy.NONE;
+  if (before.some(runs) || before.some(starts)) return TaskVacancy.NONE;
   if (before.some((task) => hadPlace(task) && needsTheSame(draft, task))) {
     return TaskVacancy.INHERITED;
   }
