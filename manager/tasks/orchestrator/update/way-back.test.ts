@@ -127,6 +127,21 @@ for (const [name, labels] of [
   });
 }
 
+for (const condition of ['NONE', 'ON_FAILURE'] as const) {
+  test(`way back: a migration with the restart condition ${condition} that nothing awaits → it counts`, async (t) => {
+    const cluster = await emptyCluster(t);
+    const restart = RestartPolicy.create({ condition: RestartPolicyRestartCondition[condition] });
+    const migration = { replicas: 1, image: 'v1', task: { restart }, spec: inStack('migrate') };
+    await cluster.createService('migrate', migration);
+    await start(cluster, { task: { restart } });
+    await update(cluster, 'early');
+    assert.deepEqual(outcome(cluster), [ROLLBACK_COMPLETED, 'v1']);
+    await update(cluster, 'v2', 'migrate');
+    await update(cluster, 'early');
+    assert.deepEqual(outcome(cluster), [PAUSED, 'early']);
+  });
+}
+
 test('way back: a migration that is an ordinary service fails → it does not run its old spec', async (t) => {
   const cluster = await emptyCluster(t);
   const restart = RestartPolicy.create({ condition: RestartPolicyRestartCondition.NONE });

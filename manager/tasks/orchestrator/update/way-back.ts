@@ -9,6 +9,7 @@ import { isRunning, observedState } from '#model/base/task-state';
 import { isDown } from '#model/node/basics';
 import { runsReady } from '#model/probes/ready';
 import { isScheduled } from '#model/schedule/status';
+import { restartPolicyOf } from '#model/service/defaults';
 import { dependenciesOf } from '#model/service/depends-on';
 import { isJob } from '#model/service/iteration';
 import { isFailureActionOpen } from '#model/updates/defaults';
@@ -16,6 +17,7 @@ import { isSharedForWriting } from '#model/updates/order';
 import { isLocalData } from '#model/volumes/local-data';
 import {
   MountType,
+  RestartPolicyRestartCondition,
   type Service,
   type ServiceSpec,
   type Task,
@@ -23,6 +25,7 @@ import {
   WayBack,
 } from '#proto/gen/swarm';
 import type { Draft } from '../draft.ts';
+import { mayComplete } from '../restart/policy.ts';
 import { activeTasks } from '../slot.ts';
 import { hasEnded } from '../task.ts';
 import { hasPassedMonitor } from './monitor.ts';
@@ -70,9 +73,10 @@ export function judgeWayBack(draft: Draft, monitorMs: number): WayBackVerdict {
   const migrations = migrationsBeside(draft);
   // Its former run would count as a success, and release the services that wait for the new one.
   if (migrations.some(({ id }) => id === service.id)) return 'stay';
-  const hasMigrated = migrations
-    .flatMap(({ id }) => info.others.tasksOf(id))
-    .some(({ meta }) => (meta?.createdVersion ?? 0) > wayBack.sinceVersion);
+  const tasksOf = ({ id }: Service): readonly Task[] => info.others.tasksOf(id);
+  const unscheduled = matesOf(draft).filter((one) => !isScheduled(one));
+  const runs = [...migrations.flatMap(tasksOf), ...unscheduled.flatMap(tasksOf).filter(runsOnce)];
+  const hasMigrated = runs.some(({ meta }) => (meta?.createdVersion ?? 0) > wayBack.sinceVersion);
   if (hasMigrated) return 'migrated';
   return wayBack.hasNewData ? 'new data' : 'go back';
 }
@@ -95,21 +99,36 @@ function mayHaveBeenReady({ info }: Draft, task: Task): boolean {
   return observedState(task) !== TaskState.REJECTED && info.runTimes.ranMs(task) !== 0;
 }
 
+/** The other services of the stack. */
+function matesOf({ service, info }: Draft): Service[] {
+  const stack = stackOf(service.spec?.annotations);
+  if (stack === '') return [];
+  return info.others
+    .all()
+    .filter((one) => one.id !== service.id && stackOf(one.spec?.annotations) === stack);
+}
+
+/** Files for `docker stack` cannot wait for a migration, and only keep it from restarting. */
+function runsOnce(task: Task): boolean {
+  if (restartPolicyOf(task.spec).condition === RestartPolicyRestartCondition.NONE) return true;
+  return mayComplete(task) && observedState(task) === TaskState.COMPLETE;
+}
+
 /**
  * The jobs of the service's stack, and whatever it or its stack waits for to complete. A service that
  * does not wait for a migration may still use that database.
  */
-function migrationsBeside({ service, info }: Draft): Service[] {
-  const stack = stackOf(service.spec?.annotations);
-  const all = info.others.all();
-  const isMate = ({ spec }: Service): boolean =>
-    stack !== '' && stackOf(spec?.annotations) === stack;
+function migrationsBeside(draft: Draft): Service[] {
+  const { service, info } = draft;
   const awaitedBy = ({ spec }: Service): Service[] =>
     dependenciesOf(spec)
       .filter(({ condition }) => condition === 'completed')
       .flatMap((dependency) => info.others.named(dependency.service) ?? []);
-  const mates = [service, ...all.filter(isMate)];
-  const itself = all.flatMap(awaitedBy).filter(({ id }) => id === service.id);
+  const mates = [service, ...matesOf(draft)];
+  const itself = info.others
+    .all()
+    .flatMap(awaitedBy)
+    .filter(({ id }) => id === service.id);
   return [
     ...mates.filter(({ spec }) => isJob(spec)),
     ...mates.flatMap(awaitedBy),
