@@ -377,6 +377,7 @@ export class Agent {
         this.edge.sessionChanged();
         this.#relay.sessionChanged();
         this.#parts?.reporter.disconnected();
+        this.#parts?.worker.sessionEnded();
         this.tables.sessionChanged();
       },
       onDismissed: () => this.edge.dismiss(),

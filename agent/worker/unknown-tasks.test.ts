@@ -39,3 +39,16 @@ test('unknown tasks: the task file is lost, too → the container is no orphan u
     assert.deepEqual(await node.runtime.running(), []);
     await node.worker.stop();
   }));
+
+test('unknown tasks: the next leader has the later state, and no label → those that it lists run on', () =>
+  onNode(async (node) => {
+    await run(node, 'a', 'b');
+    node.described = ahead;
+    await run(node, 'c');
+    node.worker.sessionEnded();
+    node.described = SwarmNode.create();
+    assert.equal(node.worker.dropUnknown(), false);
+    await run(node, 'a');
+    await node.until('removed', () => ['b', 'c'].every((id) => node.stateOf(id) === undefined));
+    assert.deepEqual(await node.runtime.running(), ['web.1.a']);
+  }));

@@ -83,6 +83,8 @@ export class Worker {
   readonly #folders: FolderWatch;
   readonly #listeners: ListenerWatch;
   readonly #unknown = new UnknownTasks();
+  /** The session has ended while unknown tasks were kept, and no leader has listed its tasks since. */
+  #awaitsList = false;
   #isStopped = false;
   /** Whether a manager has sent all tasks of this node. Only then can orphans be recognized. */
   #isComplete = false;
@@ -162,7 +164,12 @@ export class Worker {
   }
 
   get #keepsUnknown(): boolean {
-    return hasSeenLaterState(this.#deps.node?.());
+    return this.#awaitsList || hasSeenLaterState(this.#deps.node?.());
+  }
+
+  /** The next leader may have the later state, which lacks the label and knows the kept tasks. */
+  sessionEnded(): void {
+    this.#awaitsList = this.#keepsUnknown;
   }
 
   /** Removes the tasks that were kept for an admin's decision, once that is made. */
@@ -277,6 +284,7 @@ export class Worker {
       new Set([...needed, ...ids(listed.map((assignment) => assignment?.config))]),
     );
     const unlisted = [...this.#runners.values()].filter(({ task }) => !tasks.has(task.id));
+    this.#awaitsList = false;
     if (!this.#keepsUnknown) return unlisted.map(({ task }) => this.#remove(task.id));
     for (const runner of unlisted) this.#unknown.add(runner);
     return [];
