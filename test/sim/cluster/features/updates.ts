@@ -26,6 +26,7 @@ import { nameOf, taskIdOf } from '../support/services.ts';
 import { hasFailedAttempt, hasSpecOf, isPaused, isUpdating } from '../support/settled.ts';
 import {
   describe,
+  endedByItself,
   hasEnded,
   isRunning,
   isWanted,
@@ -198,13 +199,22 @@ class UpdateJudge {
     cluster.fail('stop-first keeps the old task until the new one has its image', facts);
   }
 
+  /** Whether the attempt has no node, and something other than the update has ended the old task. */
+  #hasLostPlace({ task, slot, createdMs }: TaskRecord): boolean {
+    if (observedState(task) >= TaskState.ASSIGNED) return false;
+    const old = slot.findLast(({ runningMs }) => runningMs !== undefined)?.task;
+    if (old === undefined || isWanted(old)) return false;
+    return endedByItself(old) || this.#log.wasClosed(old, createdMs);
+  }
+
   #checkPace(service: Service, next: TaskRecord, config: EffectiveUpdateConfig): void {
     const cluster = this.#cluster;
     const rule = 'an update takes no more tasks than its settings allow';
     if (isPaused(service)) cluster.fail(rule, `the paused update created ${labelOf(next.task)}`);
-    const isBusy = ({ task, startedMs = 0, createdMs }: TaskRecord): boolean => {
+    const isBusy = (record: TaskRecord): boolean => {
+      const { task, startedMs = 0, createdMs } = record;
       if (!isWanted(task) || hasEnded(task) || this.#log.wasClosed(task, createdMs)) return false;
-      if (!isRunning(task)) return true;
+      if (!isRunning(task)) return !this.#hasLostPlace(record);
       const isSettling = startedMs + config.delayMs > cluster.nowMs + slackMs;
       return isSettling && this.#log.hasOneLeaderSince(startedMs);
     };
