@@ -4,6 +4,7 @@ import { after, test } from 'node:test';
 import { bundleSimulator, Simulator } from '../simulator.ts';
 
 const rollouts = { focus: 'rollouts', nodes: 3 };
+const absences = { focus: 'absences' };
 const kept = [
   [49, rollouts, 'a deleted neighbour returns, and then its node joins again'],
   [700_095, rollouts, 'the only replica is rolled back stop-first, and scaled meanwhile'],
@@ -23,6 +24,8 @@ const kept = [
     'the first task of a copy cannot pull its image on the node of its data',
   ],
   [23, { focus: 'copies' }, 'the leader steps down while it asks a dead node for an image'],
+  [125_147, absences, 'a node is declared down while the next task of its replica waits'],
+  [125_202, absences, 'an update begins between a power cut and the missed heartbeats'],
 ] as const;
 
 const simulator = new Simulator(await bundleSimulator());

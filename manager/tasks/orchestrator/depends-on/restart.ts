@@ -14,7 +14,7 @@ import { activeTasks, type SlotKey } from '../slot.ts';
 import { createdAtMs } from '../task.ts';
 import { updateConfig } from '../update/config.ts';
 import { isPaused, isUnderWay } from '../update/status.ts';
-import { lacksReadyTask, spareReplicas } from '../update/unready.ts';
+import { mustStay, spareReplicas } from '../update/unready.ts';
 
 /** How soon to look whether the restarted tasks run and the next ones can follow. */
 const lookAgainMs = 1_000;
@@ -41,7 +41,7 @@ export function restartAfterUpdates(draft: Draft, keys: readonly SlotKey[]): voi
   const replicas = outdated.filter(({ task }) => task.id !== service.primary?.taskId);
   const due = replicas.length + starting.length > 0 ? replicas : outdated;
   const hasSpare = spareReplicas(draft) > 0;
-  const allowed = due.filter(({ key }) => hasSpare || lacksReadyTask(draft, draft.slotAt(key)));
+  const allowed = due.filter(({ key }) => hasSpare || !mustStay(draft, draft.slotAt(key)));
   for (const { key, task } of allowed.slice(0, Math.max(0, tasksMax))) {
     replaceTasks(draft, key, [task]);
   }

@@ -53,6 +53,12 @@ export function lostMemberNodes(draft: Draft): Node[] {
   return info.nodes().filter((node) => isDown(node) && !isDrained(node) && fits(node));
 }
 
+/** The number of members that have no place. */
+export function missingMembers(draft: Draft): number {
+  if (!hasMembers(draft.service)) return 0;
+  return draft.slots().filter(isPlaceless).length + lostMemberNodes(draft).length;
+}
+
 /** Names a member without a place, and why. Undefined if there is none. */
 export function missingMember(draft: Draft): string | undefined {
   if (!hasMembers(draft.service)) return undefined;

@@ -1,14 +1,16 @@
 /** Keeps planned work from stopping a ready replica while others are not ready. */
 
+import { observedState } from '#model/base/task-state';
 import { isDown } from '#model/node/basics';
 import { primaryIdOf } from '#model/probes/primary';
 import { hasReadyCheck, runsReady } from '#model/probes/ready';
 import { isBlockedByOldTask } from '#model/reasons/task';
-import { type Task, UpdateConfigFailureAction } from '#proto/gen/swarm';
+import { type Task, TaskState, UpdateConfigFailureAction } from '#proto/gen/swarm';
 import type { Draft } from '../draft.ts';
 import { activeTasks, isPreparing, type Slot } from '../slot.ts';
+import { hasEnded } from '../task.ts';
 import { updateConfig } from './config.ts';
-import { hasMembers, lostMemberNodes } from './members.ts';
+import { hasMembers, lostMemberNodes, missingMembers } from './members.ts';
 import { isVacant } from './vacancy.ts';
 
 /**
@@ -37,18 +39,33 @@ function unreadySlots(draft: Draft): Slot[] {
     .filter((slot) => lacksReadyTask(draft, slot) && (needsAll || !isVacant(slot)));
 }
 
-/** How many ready replicas an update may stop now. It does not wait for failures that it tolerates. */
-export function spareReplicas(draft: Draft): number {
+/** How many replicas an update may do without. It does not wait for failures that it tolerates. */
+function allowance(draft: Draft): number {
   if (!isGuarded(draft)) return Infinity;
   const { parallelism, failureAction, maxFailureRatio } = updateConfig(draft.service);
   if (parallelism === 0 || failureAction === UpdateConfigFailureAction.CONTINUE) return Infinity;
-  const tolerated = Math.floor(maxFailureRatio * draft.slots().length);
-  return parallelism + tolerated - unreadySlots(draft).length - lostMemberNodes(draft).length;
+  return parallelism + Math.floor(maxFailureRatio * draft.slots().length);
 }
 
-/** Another replica may have become unready while the slot's new task was prepared. */
+/** How many ready replicas an update may stop now. */
+export function spareReplicas(draft: Draft): number {
+  return allowance(draft) - unreadySlots(draft).length - lostMemberNodes(draft).length;
+}
+
+/** How many members an update may stop, whether they are ready or not. */
+export function spareMembers(draft: Draft): number {
+  return allowance(draft) - missingMembers(draft);
+}
+
+/**
+ * Whether the slot's task must not be stopped now. An unready one has nothing to lose, unless a member
+ * is missing: the others are unready while they elect a new primary, and are needed for that.
+ */
 export function mustStay(draft: Draft, slot: Slot): boolean {
-  return spareReplicas(draft) <= 0 && !lacksReadyTask(draft, slot);
+  if (!lacksReadyTask(draft, slot)) return spareReplicas(draft) <= 0;
+  const isStarted = (task: Task): boolean =>
+    observedState(task) >= TaskState.STARTING && !hasEnded(task);
+  return activeTasks(slot).some(isStarted) && spareMembers(draft) <= 0;
 }
 
 /** The slot's new task, if it cannot start because its old one must stay. */

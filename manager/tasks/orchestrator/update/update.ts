@@ -22,7 +22,14 @@ import { monitoringOf } from './monitor.ts';
 import { type Progress, preferred, progressOf } from './progress.ts';
 import { completed, isPaused, isUnderWay, started, waitFor, waitingPatch } from './status.ts';
 import { taskToReplace } from './stop-first.ts';
-import { awaitedReplica, lacksReadyTask, spareReplicas, stuckTask } from './unready.ts';
+import {
+  awaitedReplica,
+  lacksReadyTask,
+  mustStay,
+  spareMembers,
+  spareReplicas,
+  stuckTask,
+} from './unready.ts';
 import { isVacant } from './vacancy.ts';
 
 /** Advances the update in these slots, and records when it starts and completes. */
@@ -57,7 +64,7 @@ function finishSlots(draft: Draft, states: readonly SlotState[]): void {
     makeRoom(draft, key);
     // A member may stay away for days, and a task that is held for so long would fail the update.
     const stuck = stuckTask(draft, draft.slotAt(key));
-    if (stuck && missingMember(draft) !== undefined) draft.remove([stuck]);
+    if (stuck && spareMembers(draft) <= 0) draft.remove([stuck]);
   }
 }
 
@@ -114,7 +121,9 @@ function startPending(
     if (!startFirst && blockingNode(draft, key) !== '') continue;
     if (awaitedTask(draft, key) !== undefined) continue;
     const isPrimary = progress.old.some(({ id }) => id === draft.service.primary?.taskId);
-    if (!isUnready(state)) {
+    if (isUnready(state)) {
+      if (mustStay(draft, draft.slotAt(key))) continue;
+    } else {
       if (isPrimary && !areOthersProven(draft, states, key, monitorMs)) continue;
       if (spare <= 0) return;
       spare--;
@@ -180,15 +189,10 @@ function delayOf(draft: Draft, states: readonly SlotState[]): string {
   }
   for (const { key } of states.filter(isPending))
     reason ||= awaitedDrain(draft, key) || blockingNode(draft, key) || awaitedAnswers(draft, key);
-  return reason || (lacksSpare(draft, states) ? awaitedReplica(draft) : '');
-}
-
-/** Whether the update stands still because no further replica may stop. */
-function lacksSpare(draft: Draft, states: readonly SlotState[]): boolean {
   const isMoving = states.some(
     ({ key, progress }) => progress.kind === 'starting' && !stuckTask(draft, draft.slotAt(key)),
   );
-  return !isMoving && spareReplicas(draft) <= 0;
+  return reason || (isMoving || spareReplicas(draft) > 0 ? '' : awaitedReplica(draft));
 }
 
 function awaitedMember(
@@ -197,11 +201,11 @@ function awaitedMember(
   { parallelism }: EffectiveUpdateConfig,
 ): Reason | undefined {
   const member = missingMember(draft);
-  if (member === undefined || !lacksSpare(draft, states)) return undefined;
+  if (member === undefined || spareMembers(draft) > 0) return undefined;
   const isHeld = (state: SlotState): boolean =>
-    isPending(state) && !lacksReadyTask(draft, draft.slotAt(state.key));
+    isPending(state) && mustStay(draft, draft.slotAt(state.key));
   if (!states.some(isHeld)) return undefined;
-  return memberWait(draft, member, parallelism - spareReplicas(draft) + 1);
+  return memberWait(draft, member, parallelism - spareMembers(draft) + 1);
 }
 
 /** Completes the update after its monitor period. Returns what it waits for, if that is unusual. */

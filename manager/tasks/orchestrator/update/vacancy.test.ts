@@ -223,6 +223,16 @@ for (const [name, container] of [
   });
 }
 
+test('members: one is missing, and the others are unready meanwhile → they stay, too', async (t) => {
+  const cluster = await started(t, { task: reserving(600, { labels: ready }) });
+  await lose(cluster, 2);
+  cluster.behave = () => 'unready';
+  await cluster.run(500);
+  await update(cluster, { image: 'v2' });
+  assert.deepEqual(outcome(cluster), [UPDATING, 'v1 v1']);
+  assert.match(cluster.service('web').updateStatus?.message ?? '', /--update-parallelism 2 web/);
+});
+
 test('members: one is lost while the next is prepared → the update waits for its return', async (t) => {
   const cluster = await started(t, {
     task: reserving(600, { mounts, hostname: '{{.Task.Slot}}' }),
