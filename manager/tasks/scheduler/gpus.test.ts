@@ -126,7 +126,7 @@ test('GPUs: a reservation of a named card, or of something else → that card, o
   assert.deepEqual(plan([node], reserving(amount(2, 'gpu_memory'))), ['a']);
 });
 
-test('GPUs: any number of cards and replicas → each gets its count, and the cards are used evenly', () => {
+test('GPUs: any number of cards and replicas → each gets its count, and the cards are used evenly', async () => {
   const size = fc.integer({ min: 1, max: 8 });
   const property = fc.property(size, size, size, (spare, count, replicas) => {
     const cards = count + spare - 1;
@@ -139,7 +139,7 @@ test('GPUs: any number of cards and replicas → each gets its count, and the ca
     );
     assert.ok(Math.max(...uses) - Math.min(...uses) <= 1);
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  await fc.assert(property, { seed: 1, numRuns: 50 });
 });
 
 /** Has a new leader assign each task, and returns the stored cards of all. */
