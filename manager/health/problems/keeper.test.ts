@@ -115,6 +115,20 @@ for (const [failureAction, kind] of [
   });
 }
 
+test('problems: a slow update follows a paused one → no longer listed as paused', async (t) => {
+  const [cluster, { list }] = await started(t);
+  const behaviours = { bad: 'fails', next: 'slow' } as const;
+  cluster.behave = ({ spec }) => behaviours[spec?.container?.image as 'bad' | 'next'] ?? 'healthy';
+  await cluster.createService('web', { replicas: 2 });
+  await pass(cluster, 10);
+  await cluster.updateService('web', { image: 'bad', spec: { update: UpdateConfig.create() } });
+  await pass(cluster, 45);
+  assert.match(list().join(), /update-paused/);
+  await cluster.updateService('web', { image: 'next' });
+  await pass(cluster, 60);
+  assert.doesNotMatch(list().join(), /update-paused/);
+});
+
 test('problems: a manager of three is unreachable, and a disk is full → both, with the majority', async (t) => {
   const [cluster, { list, voters }] = await started(t);
   voters.push(...['n1', 'n2', 'n3'].map((nodeId) => ({ nodeId, reachable: nodeId !== 'n1' })));

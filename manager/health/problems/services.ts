@@ -310,7 +310,9 @@ function judgeRollout(scope: ServiceFacts, diagnoses: readonly Explained[]): Sym
   );
   const root = rootId && { rootId };
   if (verdict !== undefined) return [symptom(id, object, { ...verdict, ...root })];
-  return isUpdateOpen(service) ? [undecided(id)] : [];
+  // An update that is under way may fail again, but it is no longer paused.
+  const wasPaused = problemRecords.get(scope.view, id)?.kind === 'update-paused';
+  return isUpdateOpen(service) && !wasPaused ? [undecided(id)] : [];
 }
 
 function judgeFollowing({ service }: Scope, diagnoses: readonly Explained[]): Symptom[] {

@@ -95,6 +95,22 @@ class Site extends TestCluster {
   }
 }
 
+test('holds: an update replaces a task that has no place → requests do not wait', async (t) => {
+  const site = await Site.with({ web: specOf(route) });
+  t.after(() => site.stop());
+  for (const id of ['n1', 'n2']) await site.setNode(id, { state: NodeStatusState.DOWN });
+  await site.settle();
+  await site.updateService('web', { image: 'next' });
+  await site.settle();
+  await site.store.update((tx) => {
+    for (const task of tx.task.all().filter(({ nodeId }) => nodeId === '')) {
+      const status = task.status && { ...task.status, state: TaskState.SHUTDOWN };
+      if (task.desiredState === TaskState.SHUTDOWN) tx.update('task', { ...task, status });
+    }
+  });
+  assert.deepEqual([...site.held], []);
+});
+
 const work = {
   update: (site: Site, at: number) => site.updateService('web', { image: `v${at}` }),
   'rejected update': (site: Site) => site.updateService('web', { image: 'bad' }),

@@ -68,6 +68,8 @@ export function stopAwaitingSuccessor(service: Service, { tasks }: Slot): Task |
   if (!tasks.some(isActive)) return undefined;
   const left = tasks.filter((task) => {
     if (endedByItself(task)) return !isRollback(service) && !isAttempt(service, task);
+    // A task that is retired without a node is shut down, too, but has never served.
+    if (task.nodeId === '') return false;
     return !isActive(task) && (task.isLost || observedState(task) >= TaskState.STARTING);
   });
   const last = left.sort((a, b) => versionOf(a) - versionOf(b)).at(-1);

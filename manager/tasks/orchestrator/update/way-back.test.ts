@@ -99,6 +99,16 @@ for (const [name, change] of [
   });
 }
 
+test('way back: the next bad release comes during the rollback → it goes back again', async (t) => {
+  const cluster = await start(await emptyCluster(t), withData);
+  cluster.behave = (task) => (task.spec?.container?.image === 'v1' ? 'slow' : behave(task));
+  await update(cluster, 'early');
+  assert.deepEqual(outcome(cluster), [UpdateStatusUpdateState.ROLLBACK_STARTED, 'v1']);
+  cluster.behave = behave;
+  await update(cluster, 'early');
+  assert.deepEqual(outcome(cluster), [ROLLBACK_COMPLETED, 'v1']);
+});
+
 test('way back: a new task has been ready with data → it pauses, and names the command', async (t) => {
   const cluster = await start(await emptyCluster(t), withData);
   await update(cluster, 'late');

@@ -50,8 +50,9 @@ export function wayBackOf(
 
 /** Must come before `judgeWayBack`. The note outlasts the task, its update and the leader. */
 export function noteNewData(draft: Draft): void {
-  const { wayBack } = draft.service;
-  if (wayBack === undefined || wayBack.hasNewData) return;
+  const { wayBack, previousSpec } = draft.service;
+  // During a rollback there is no previous spec, and so no later task.
+  if (wayBack === undefined || wayBack.hasNewData || previousSpec === undefined) return;
   const hasWritten = (task: Task): boolean =>
     isLater(draft.service, task) && hasData(task) && mayHaveBeenReady(draft, task);
   if (draft.info.tasks.some(hasWritten)) {

@@ -131,6 +131,14 @@ describe('deployments', () => {
     await deploy(file(3, 'environment: {POOL: 6}'), '-d --strict');
   });
 
+  test('an update by hand was rolled back → the next deployment loses nothing', async () => {
+    const file = (release: number): string => `a: {image: "a:1", environment: {REL: ${release}}}`;
+    await deploy(file(1));
+    await run('service update -d --env-add REL=2 s_a');
+    await run('service rollback -d s_a');
+    assert.doesNotMatch((await deploy(file(3), '-d --strict')).err, /loses a change/);
+  });
+
   test('rollback: its revision has left the history → refused, with the other ways back', async () => {
     for (let tag = 0; tag <= deploymentsMax; tag++) await deploy(`${idle('a', tag)}, ${idle('b')}`);
     const { err } = await run('stack rollback -d --to 1 s', {}, 1);

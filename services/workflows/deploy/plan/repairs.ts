@@ -9,6 +9,7 @@ import {
   serviceChanges,
 } from '#services/shared/service-spec/changes';
 import type { Past, PastService } from '../history/past.ts';
+import { rollbackOf } from './rolled-back.ts';
 import { type Finding, named } from './types.ts';
 
 function undoes(next: FieldChangeJson, { Field, Kind, Old }: FieldChangeJson): boolean {
@@ -25,7 +26,9 @@ function isRepair({ Field, Kind }: FieldChangeJson): boolean {
 
 function undoneUpdates({ service, revisions }: PastService, spec: ServiceSpecJson): Finding[] {
   const deployed = revisions.findLastIndex(({ Deployment }) => Deployment !== undefined);
-  const updates = revisions.slice(deployed + 1).filter(({ Cause }) => Cause === 'update');
+  const updates = revisions
+    .slice(deployed + 1)
+    .filter((one) => one.Cause === 'update' && rollbackOf(revisions, one) === undefined);
   if (deployed < 0 || updates.length === 0) return [];
   const coming = serviceChanges(service.Spec, spec, new Map());
   return updates.flatMap(({ Actor = 'somebody', Changes, Revision }): Finding[] => {

@@ -12,7 +12,7 @@ export function digestOf(image = ''): string | undefined {
 }
 
 /** The rollback that has undone this revision, perhaps together with later ones. */
-function rollbackOf(
+export function rollbackOf(
   all: readonly RevisionJson[],
   revision: RevisionJson,
 ): RevisionJson | undefined {

@@ -49,8 +49,13 @@ export function rollbackProblem(
 ): Problem {
   const named = problemIn(service, `service update rolled back: ${message}`);
   const current = new Set(tasks.map(({ ID }) => ID));
+  // A Docker Engine names no task, but keeps the start of the update. A user's rollback has no cause.
+  const { Reason, StartedAt = '' } = service.UpdateStatus ?? {};
+  const isCause = ({ ID, CreatedAt }: TaskJson): boolean =>
+    ID === Reason?.FailedTaskID || Date.parse(CreatedAt) >= Date.parse(StartedAt);
   const [newest] = allTasks
     .filter((task) => !current.has(task.ID) && hasFailed(task))
+    .filter(isCause)
     .sort((a, b) => (a.CreatedAt < b.CreatedAt ? 1 : -1));
   if (named.taskId !== undefined || newest === undefined) return named;
   return { what: named.what, reason: newest.Status.Err ?? '', taskId: newest.ID };

@@ -105,6 +105,13 @@ describe('waiting: success', () => {
     assert.match(err, /^0 of 1 tasks updated\n/);
   });
 
+  test('a user rolls the update back → an earlier failure is not its cause', async () => {
+    const tasks = [running, { ID: 'past', State: 'failed', Err: 'exit 3', isOld: true, isPast: true }];
+    const undone = { update: 'rollback_completed', tasks };
+    const { errors, opened } = await wait(() => ({ web: undone }), web);
+    assert.deepEqual([errors, opened], [['service update rolled back: why'], []]);
+  });
+
   test('a task runs and has an error → success with a warning, also with --quiet', async () => {
     const cluster: Cluster = () => ({ web: { tasks: [{ ...running, Err: 'empty volume' }] } });
     const { errors, err } = await wait(cluster, web, { quiet: true });

@@ -56,6 +56,13 @@ function placeWarnings({ service, nodes }: Observation, passed: readonly TaskJso
   });
 }
 
+function endText(service: ServiceJson, { count, passed }: Standing): string {
+  if (isJob(service)) return `Job ${service.ID} completed`;
+  if (passed.length === 0) return `Service ${service.ID} converged`;
+  if (count === 0) return `Service ${service.ID} starts when a replica gets a place`;
+  return `Service ${service.ID} converged, except for replicas without a place`;
+}
+
 /** An unready task keeps running, so only a command ends this state. */
 function pausedProblem({ service, tasks }: Observation, message: string): Problem {
   const problem = problemIn(service, message);
@@ -173,7 +180,8 @@ export class Watch {
     return { kind: 'failed', line, problem: { what: line, reason: '', advice } };
   }
 
-  #arrive(seen: Observation, { line, passed }: Standing): Verdict {
+  #arrive(seen: Observation, standing: Standing): Verdict {
+    const { line, passed } = standing;
     const { service, tasks } = seen;
     this.#failures.clear();
     const problem = unknownResultOf(seen);
@@ -183,17 +191,13 @@ export class Watch {
       return { kind: 'done', line, warnings: [`${problem.what}: ${problem.reason}`] };
     }
     if (!this.#isPaused) {
-      const but = passed.length > 0 ? ', except for replicas without a place' : '';
-      const end = isJob(service)
-        ? `Job ${service.ID} completed`
-        : `Service ${service.ID} converged${but}`;
       const hadNoRoom = !this.#goal.isUnchanged && updateReasonOf(service).StoppedFirst;
       const warnings = [
         ...warningsOf(tasks, this.#goal),
         ...placeWarnings(seen, passed),
         ...(hadNoRoom ? [stoppedFirstNote] : []),
       ];
-      return { kind: 'done', line: `${line}\n${end}`, warnings, isPartial: passed.length > 0 };
+      return { kind: 'done', line: `${line}\n${endText(service, standing)}`, warnings, isPartial: passed.length > 0 };
     }
     this.#isPaused = false;
     this.#stable = undefined;
