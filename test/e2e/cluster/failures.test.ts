@@ -246,7 +246,9 @@ describe('failures', () => {
         const { code, stderr } = await lab.shoal('m1', 'service', ...change.split(' '), 'spread');
         assert.equal(code, 0, stderr);
         assert.match(stderr, /spread\.\d had no place before/);
-        const running = await lab.awaitRunning('m1', 'spread', 2, deadlineMs);
+        const running = (await lab.tasks('m1', 'spread')).filter(
+          ({ DesiredState, Status }) => DesiredState === 'running' && Status.State === 'running',
+        );
         assert.deepEqual(
           running.map(({ Spec }) => Spec.ContainerSpec.Env),
           [env, env],

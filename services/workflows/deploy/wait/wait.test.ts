@@ -106,7 +106,10 @@ describe('waiting: success', () => {
   });
 
   test('a user rolls the update back → an earlier failure is not its cause', async () => {
-    const tasks = [running, { ID: 'past', State: 'failed', Err: 'exit 3', isOld: true, isPast: true }];
+    const tasks = [
+      running,
+      { ID: 'past', State: 'failed', Err: 'exit 3', isOld: true, isPast: true },
+    ];
     const undone = { update: 'rollback_completed', tasks };
     const { errors, opened } = await wait(() => ({ web: undone }), web);
     assert.deepEqual([errors, opened], [['service update rolled back: why'], []]);

@@ -197,7 +197,12 @@ export class Watch {
         ...placeWarnings(seen, passed),
         ...(hadNoRoom ? [stoppedFirstNote] : []),
       ];
-      return { kind: 'done', line: `${line}\n${endText(service, standing)}`, warnings, isPartial: passed.length > 0 };
+      return {
+        kind: 'done',
+        line: `${line}\n${endText(service, standing)}`,
+        warnings,
+        isPartial: passed.length > 0,
+      };
     }
     this.#isPaused = false;
     this.#stable = undefined;
