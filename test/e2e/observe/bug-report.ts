@@ -20,7 +20,7 @@ async function reportOn(host: string): Promise<string> {
 
 export function bugReportTests(): void {
   test('doctor --report: a task fails → its error without the secret; a worker → its own parts', async (t) => {
-    const flags = `-d --no-resolve-image --restart-condition none -e KEY=${secret} -l key=${secret}`;
+    const flags = `-d --no-resolve-image --restart-condition none -e NOTE=${secret} -l key=${secret}`;
     await lab.mustShoal('m1', `service create --name broken ${flags} busybox /${secret}`);
     t.after(() => lab.mustShoal('m1', 'service rm broken'));
     await waitFor('the error quotes the command', 60_000, async () =>
