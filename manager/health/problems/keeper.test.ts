@@ -129,6 +129,21 @@ test('problems: a slow update follows a paused one → no longer listed as pause
   assert.doesNotMatch(list().join(), /update-paused/);
 });
 
+test('problems: a slow update follows a replica that keeps failing → it names the wait', async (t) => {
+  const [cluster, { list }] = await started(t);
+  const behaviours = { bad: 'fails', next: 'slow' } as const;
+  cluster.behave = ({ spec }) => behaviours[spec?.container?.image as 'bad' | 'next'] ?? 'healthy';
+  const update = UpdateConfig.create({ parallelism: 1 });
+  await cluster.createService('web', { replicas: 2, spec: { update } });
+  await pass(cluster, 10);
+  await cluster.updateService('web', { image: 'bad' });
+  await pass(cluster, 45);
+  assert.doesNotMatch(list().join(), /missing-replicas/);
+  await cluster.updateService('web', { image: 'next' });
+  await pass(cluster, 60);
+  assert.deepEqual(list(), ['warning missing-replicas web']);
+});
+
 test('problems: a manager of three is unreachable, and a disk is full → both, with the majority', async (t) => {
   const [cluster, { list, voters }] = await started(t);
   voters.push(...['n1', 'n2', 'n3'].map((nodeId) => ({ nodeId, reachable: nodeId !== 'n1' })));

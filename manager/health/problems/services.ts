@@ -17,7 +17,7 @@ import { compareAge } from '#manager/tasks/orchestrator/slot';
 import { isActive } from '#manager/tasks/orchestrator/task';
 import { isPaused, isUnderWay } from '#manager/tasks/orchestrator/update/status';
 import { awaitedVolume, isFolder } from '#manager/tasks/scheduler/volumes/volume-plan';
-import { isRunning, isWanted } from '#model/base/task-state';
+import { hasFailed, isRunning, isWanted } from '#model/base/task-state';
 import { msOfDuration, msOfTimestamp } from '#model/base/time';
 import type { ProblemKind } from '#model/problems/kinds';
 import { isOfKind, problemRecords } from '#model/problems/open';
@@ -215,9 +215,17 @@ function mayGoOn(facts: ServiceFacts, listed: Problem): boolean {
   return open.some(isUnheard) || (isForgotten && !isUpdated && open.length > 0);
 }
 
+/** Whether an update is under way, and none of its tasks has failed. */
+function triesNewSpec({ view, service }: ServiceFacts): boolean {
+  const isOwn = (task: Task): boolean => task.specVersion?.index === service.specVersion?.index;
+  return (
+    isUnderWay(service) && !view.task.where('service', service.id).filter(isOwn).some(hasFailed)
+  );
+}
+
 /**
  * Judges tasks that are on their way. They have time, unless none is ready. A listed problem stays
- * until they run; if it was a wait, it names what they do now.
+ * until they run; if it was a wait, or the failure of an earlier spec, it names what they do now.
  */
 function judgeStart(scope: ServiceFacts, ofTasks: readonly Explained[]): Symptom[] {
   const { view, service } = scope;
@@ -232,7 +240,8 @@ function judgeStart(scope: ServiceFacts, ofTasks: readonly Explained[]): Symptom
   const deadlineMs = outageDeadlineMs(scope);
   const isDown = deadlineMs !== undefined;
   const wasWait = isOfKind(listed, 'missing-replicas', 'waits-for-data');
-  if (!wasWait && !isDown) return [undecided(id)];
+  const isOutdated = wasWait || (listed !== undefined && triesNewSpec(scope));
+  if (!isOutdated && !isDown) return [undecided(id)];
   const [task] = starting.tasks;
   const which = isDown && task ? `no task is ready; ${taskWords(view, task)}: ` : '';
   return [
@@ -243,7 +252,7 @@ function judgeStart(scope: ServiceFacts, ofTasks: readonly Explained[]): Symptom
       hints: [undoHint(service) ?? explainHint(scope)],
       rootId: rootOf(scope, starting) ?? listed?.rootId,
       suspects: suspectsOf(scope, starting),
-      patienceMs: wasWait ? 0 : Number.POSITIVE_INFINITY,
+      patienceMs: isOutdated ? 0 : Number.POSITIVE_INFINITY,
       deadlineMs,
     }),
   ];
